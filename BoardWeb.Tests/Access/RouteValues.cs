@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Documents;
+using Connect.BoardWeb.Features.Events;
 using Connect.BoardWeb.Features.Rides;
 using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Pages;
@@ -28,6 +29,8 @@ internal sealed partial class RouteValues(AccessBoard board, Person person, Pers
         "newDeleted",
         "newFile",
         "newDeletedFile",
+        "event",
+        "newEvent",
         "poll",
         "newPoll",
     ];
@@ -96,6 +99,7 @@ internal sealed partial class RouteValues(AccessBoard board, Person person, Pers
             "newPost" => await ReplyAsync(place, place.Word),
             "newDeleted" => await DeletedAsync("posts", await ReplyAsync(place, place.Word)),
             "newDeletedFile" => await DeletedAsync("files", await FileAsync(place)),
+            "event" or "newEvent" => await EventAsync(place),
             "poll" or "newPoll" => await PollAsync(place),
             "group" or "newGroup" => await GroupAsync("members", "members"),
             "joinGroup" => await IdAsync("POST groups", new { name = $"g{PageTests.Unique()}", joining = "open" }),
@@ -151,6 +155,15 @@ internal sealed partial class RouteValues(AccessBoard board, Person person, Pers
     {
         await board.CallAsync($"DELETE {kind}/{id}");
         return id;
+    }
+
+    /// <summary>Written directly, because a reply gets an event only by a move.</summary>
+    private async Task<Guid> EventAsync(Place place)
+    {
+        var post = Guid.Parse(await ReplyAsync(place, place.Word));
+        var plan = new EventPlan(EventPlan.Planned, DateTimeOffset.UtcNow.AddDays(9), null, false, "", place.Word);
+        await board.WriteAsync(id => plan.ToRow(id, post, board.Administrator));
+        return post;
     }
 
     private async Task<string> PollAsync(Place place)

@@ -23,6 +23,8 @@ public sealed class DecisionKindTests
     [InlineData("role", AccountKinds.Applicant, "reader", Effect.Grants)]
     [InlineData("banned", "2031-01-01T00:00:00Z", "2030-01-01T00:00:00Z", Effect.Grants)]
     [InlineData("read-only", null, "2030-01-01T00:00:00Z", Effect.Restricts)]
+    [InlineData("timer-lock", null, "2030-01-01T00:00:00Z", Effect.Restricts)]
+    [InlineData("timer-answer", "3", "0", Effect.Grants)]
     [InlineData("all-removed", Two, One, Effect.Grants)]
     [InlineData("reader-abc", "+" + One, "-" + One, Effect.Restricts)]
     [InlineData("writer-abc", null, "+" + One, Effect.Grants)]

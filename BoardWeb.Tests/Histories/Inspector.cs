@@ -26,6 +26,7 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
         "/api/v1/bookmarks",
         "/rides",
         "/api/v1/rides",
+        "/events",
         "/people",
         "/groups",
         "/people?q=re",

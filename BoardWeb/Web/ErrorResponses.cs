@@ -100,6 +100,8 @@ public static class ErrorResponses
             System.Data.Common.DbException e => T["DatabaseError", e.Message],
             BadHttpRequestException e when UnknownField(e) is { } field =>
                 $"This request has no field '{field}'. Nothing was changed. See /openapi/v1.json for its fields.",
+            BadHttpRequestException { InnerException: System.Text.Json.JsonException { InnerException: TimeZoneNotFoundException } time } =>
+                $"The time at {time.Path} needs an offset, as in 2030-05-08T09:00:00+02:00.",
             BadHttpRequestException { StatusCode: 413 } => T["RequestTooLarge", RequestLimits.PostBytes],
             BadHttpRequestException e => e.InnerException is System.Text.Json.JsonException json
                 ? $"The request body is not the JSON that this request needs (error at {json.Path ?? "$"})."

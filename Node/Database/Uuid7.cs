@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using System.Text;
 
 namespace Connect.Node.Database;
 
@@ -102,6 +103,10 @@ public sealed class Uuid7(TimeProvider time)
         bytes[8] = (byte)((bytes[8] & 0x3F) | 0x80);
         return FromBytes(bytes);
     }
+
+    /// <summary>The id that all nodes compute for a time and a name.</summary>
+    public static Guid Named(DateTimeOffset time, string name) =>
+        WithTimeOf(Make(Math.Max(0, time.ToUnixTimeMilliseconds()), 0), SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan(0, 8));
 
     /// <summary>The id as 16 bytes, in the order in which ids are stored and sorted.</summary>
     public static byte[] ToBytes(Guid id) => id.ToByteArray(bigEndian: true);

@@ -12,6 +12,7 @@ public static class DecisionKinds
         .. ProfileKinds.All,
         .. StaffKinds.All,
         .. ChannelKinds.All,
+        .. TimerKinds.All,
         .. TopicKinds.All,
         .. PostKinds.All,
         .. IdeaKinds.All,

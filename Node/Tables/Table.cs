@@ -57,6 +57,9 @@ public sealed class Table
     /// an author needs <see cref="Right.Contribute"/>, and a row of an account can be written only by that account.</summary>
     public (Right Right, string? Subject)? Needs { get; init; }
 
+    /// <summary>A row changes the content of a post, as an edit does. So it can repeat the words of somebody else.</summary>
+    public bool IsPartOfPost => Needs?.Right == Right.EditPost;
+
     /// <summary>If rows change: the column with the time by which they are followed, instead of <c>id</c>.</summary>
     public string? ChangedAt { get; init; }
 

@@ -5,7 +5,15 @@ namespace Connect.BoardWeb.Tests.Histories.Acting;
 /// <summary>One generated history of acting (docs/histories.md): short episodes, each about one topic and one account.</summary>
 internal sealed class ActingHistory(ActingBoard board, Player player, Random random)
 {
-    private static readonly List<string> ThemesInTopic = ["Topics", "Posts of others", "Files", "Tags and answers", "Polls"];
+    private static readonly List<string> ThemesInTopic =
+    [
+        "Topics",
+        "Posts of others",
+        "Files",
+        "Tags and answers",
+        "Polls",
+        "Events and timers",
+    ];
 
     /// <summary>Each history prefers some themes, so that their steps follow each other.</summary>
     private readonly List<Attempt> _deck =

@@ -40,6 +40,7 @@ internal static class Things
         ["bookmark"] = ("bookmark", "post_id", Any),
         ["answer"] = ("accepted_answer", "post_id", Any),
         ["poll"] = ("poll", "post_id", (_, row) => row["question"] != ""),
+        ["event"] = ("topic_event", "post_id", Any),
         ["tag"] = ("topic_tag", "name", Any),
         ["file"] = ("file", "id", Has("hidden", "")),
         ["deletedFile"] = ("file", "id", Has("hidden")),

@@ -71,6 +71,7 @@ internal sealed partial class Values(ActingBoard board, Func<List<Row>, bool, Ro
             ("password", _) => Password,
             ("until", _) => InThreeDays("yyyy-MM-ddTHH:mm:00Z"),
             ("departure", _) => InThreeDays("yyyy-MM-ddT10:00"),
+            ("day", _) => InThreeDays("yyyy-MM-dd"),
             ("oldId", _) => $"{Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-2))}",
             ("last", var name) => Find(Last?.Answer, $"\"{name}\"(?::| value=)\"([^\"]*)"),
             ("totp", _) => new Totp(Base32Encoding.ToBytes(Find(Last?.Answer, "class=\"secret\">(\\w+)").PadRight(8, 'A'))).ComputeTotp(),

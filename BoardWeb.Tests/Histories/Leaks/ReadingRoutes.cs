@@ -70,6 +70,7 @@ internal sealed partial class ReadingRoutes(StoredRows rows, VisibleRows visible
             ("topic", _, _) => [("topic", Id(row["id"]))],
             ("post", _, _) => [("post", Id(row["id"])), ("topic", Id(row["topic_id"]))],
             ("poll", _, _) => [("poll", Id(row["post_id"]))],
+            ("topic_event", _, _) => [("event", Id(row["post_id"]))],
             ("topic_tag", _, _) when row["name"] != "" => [("tag", row["name"])],
             ("file", _, _) => [("file", Id(row["id"])), ("name", row["name"])],
             ("decision", "group" or "drawing", _) => [(row["property"], Id(row["subject_id"]))],

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Tests.Histories.Model;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
@@ -34,14 +35,15 @@ internal sealed class Sides : IAsyncDisposable
 
     public Login Guest { get; } = new(Person.Guest);
 
-    public static async Task<Sides> StartAsync(StageOn stage)
+    /// <param name="clock">With it, both sides send from their start.</param>
+    public static async Task<Sides> StartAsync(StageOn stage, TimeProvider? clock = null)
     {
         var (sides, number) = (new Sides(), Interlocked.Increment(ref _started));
         var (a, b) = (await Replica.CreateAsync(stage, $"side_a{number}"), await Replica.CreateAsync(stage, $"side_b{number}"));
         var (server, file) = (stage.Server, Path.Combine(stage.Server.Folder, $"sides-token{number}"));
         await RingCreator.CreateAsync(BoardNode.SettingsFor(server, "n1", server.Folder, s => s.Database.Schema = a.Schema), file);
         await b.ApplyAsync(await a.TakeAsync(0));
-        var boards = await Task.WhenAll(new[] { a, b }.Select(replica => Task.Run(() => HistoryBoard.StartAsync(server, replica.Schema))));
+        var boards = await Task.WhenAll(new[] { a, b }.Select(replica => Task.Run(() => StartBoardAsync(replica, clock))));
         sides._sides.AddRange([new("A", boards[0], a, sides), new("B", boards[1], b, sides)]);
         foreach (var (i, board) in boards.Index())
             board.Node.Service<WriteBatcher>().Origin = 21 + i;
@@ -124,6 +126,16 @@ internal sealed class Sides : IAsyncDisposable
             await side.Replica.DisposeAsync();
         }
     }
+
+    private static Task<HistoryBoard> StartBoardAsync(Replica replica, TimeProvider? clock) =>
+        clock is null
+            ? HistoryBoard.StartAsync(replica.Server, replica.Schema)
+            : HistoryBoard.StartAsync(
+                replica.Server,
+                replica.Schema,
+                services => services.AddSingleton(clock),
+                s => (s.SenderSettleSeconds, s.Hooks.AllowLoopback) = (0, true)
+            );
 }
 
 /// <summary>The <see cref="Sides"/> on each stage, for the tests of one class.</summary>

@@ -15,6 +15,7 @@ internal sealed class SidesHistory(Sides sides, int seed)
     private readonly Random _random = new(seed);
     private readonly List<string> _log = [];
     private readonly List<SidesPost> _posts = [];
+    private readonly List<SidesPost> _withEvent = [];
     private readonly List<Guid> _topics = [];
     private readonly Dictionary<Side, Knowledge> _known = sides.Both.ToDictionary(side => side, _ => new Knowledge());
 
@@ -57,6 +58,8 @@ internal sealed class SidesHistory(Sides sides, int seed)
             var word = NewWord();
             var topic = AddTopic(sides.A, await sides.A.TopicAsync(word, i == 0 ? "general" : _channel), Readers.Guests);
             AddPost(sides.A, new((Guid)(await sides.A.CallAsync($"GET topics/{topic}/posts"))["items"]![0]!["id"]!, word));
+            await sides.A.CallAsync($"PUT posts/{_posts[^1].Id}/event", new { startsAt = DateTimeOffset.UtcNow.AddDays(9) });
+            _withEvent.Add(_posts[^1]);
             await ReplyAsync(sides.A, topic, isHeld: i == 0);
         }
         await sides.ExchangeAsync();
@@ -101,6 +104,11 @@ internal sealed class SidesHistory(Sides sides, int seed)
         var (isDeleted, review) = ((bool)now["deleted"]!, (string?)now["held"]?["state"]);
         Guid[] chosen = [id];
         _log.Add($"{side}: {post.Words[0]} as {id} in T{_topics.IndexOf(topic)} (T{_topics.IndexOf(target)}):");
+        if (_withEvent.Contains(post))
+        {
+            await side.TryAsync($"PUT posts/{id}/event/answer", new { answer = side == sides.A ? "going" : "maybe" });
+            await side.TryAsync($"PUT topics/{topic}/timers", new { lockAt = DateTimeOffset.UtcNow.AddDays(_log.Count) });
+        }
         switch (_random.Next(20))
         {
             case < 12 when isDeleted && _random.Next(2) == 0:
@@ -237,6 +245,9 @@ internal sealed class SidesHistory(Sides sides, int seed)
                 (await side.Board.GetAsync(who, who == sides.Guest ? "/top" : "/api/v1/top")).Comparable
             );
             Assert.DoesNotContain(_topics, t => reader < _known[sides.A].Topics[t] && top.Contains($"{t}", StringComparison.Ordinal));
+            var events = await EqualAsync(async side =>
+                (await side.Board.GetAsync(who, who == sides.Guest ? "/events.ics" : "/api/v1/events?limit=200")).Body.Replace("\r\n ", "")
+            );
             foreach (var topic in _topics)
             {
                 var (text, name) = (await EqualAsync(side => side.ReadAsync(topic, who)), $"T{_topics.IndexOf(topic)} for {who}");
@@ -244,6 +255,8 @@ internal sealed class SidesHistory(Sides sides, int seed)
                 var wanted = here.Where(post => post.IsShownTo(reader, who == sides.Author)).Select(post => post.Words[^1]).ToList();
                 var found = Regex.Matches(Side.PostsIn(text), @"zq\d+w\d+x").Select(word => word.Value).Distinct().ToList();
                 Assert.False(found.Except(wanted).Any(), $"{name} shows {string.Join(' ', found.Except(wanted))}");
+                var (hasEvent, mayHave) = (events.Contains($"{topic}"), here.Intersect(_withEvent).Any(post => post.IsPublic));
+                Assert.True(hasEvent == mayHave || (mayHave && !isSettled), $"{name} is among the events: {hasEvent}");
                 if (!isSettled)
                     continue;
                 Assert.False(wanted.Except(found).Any(), $"{name} lacks {string.Join(' ', wanted.Except(found))}");

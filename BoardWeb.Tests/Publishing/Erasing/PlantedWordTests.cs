@@ -111,6 +111,7 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
                 body = $"{_words["NewTopicBody.body"]} {file["markdown"]}",
                 tags = new[] { OfTopic("NewTopicBody.tags") },
                 poll,
+                @event = new { startsAt = DateTimeOffset.UtcNow.AddDays(9), place = _words["EventBody.place"] },
             }
         );
         var (topic, first) = (opened["id"], (Guid)opened["postId"]!);

@@ -18,7 +18,7 @@ internal static class ActRecording
         CoreTables.PostRevision,
         CoreTables.GroupMember,
         CoreTables.TopicTag,
-        CoreTables.Poll,
+        .. CoreTables.All.Where(table => table.IsPartOfPost),
         CoreTables.PersonNote,
         CoreTables.BoardText,
     ];

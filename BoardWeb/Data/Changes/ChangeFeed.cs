@@ -184,7 +184,7 @@ public sealed class ChangeFeed : IDisposable
     {
         foreach (var projection in Started.IsCompleted ? _projections.Value : [])
             projection.AddOwn(rows);
-        foreach (var row in rows.Where(r => r.Table.Followed is not null))
+        foreach (var row in rows.Where(r => r.Table.Followed is not null && !NewImportNote.IsOfDecision(r.Table, r.Id)))
         {
             object?[] subjects = [row.Id, .. row.Table.Followed!.Select(column => row[column])];
             Own.Add(row.Table, subjects);
@@ -234,7 +234,7 @@ public sealed class ChangeFeed : IDisposable
             Rows = rows;
         }
         if (!quick || step.Position != _last.Position || step.Own != _last.Own)
-            await _cursor.ReadAsync(changes => CallAsync(p => p.ApplyAsync(changes, cancel), () => Count(changes)), quick, cancel);
+            await _cursor.ReadAsync(changes => ApplyAsync([.. changes.Select(AsMeant)], cancel), quick, cancel);
         (_last, SteppedAt) = (step, quick ? SteppedAt : Versions.Now);
         if (!quick || Versions.Now != before)
             Interlocked.Exchange(ref _changed, NewSignal()).SetResult();
@@ -242,6 +242,12 @@ public sealed class ChangeFeed : IDisposable
         if (Started.IsCompleted && _awaited.TryGetValue(step.Number, out var reached))
             reached.TrySetResult();
     }
+
+    private static RowChange AsMeant(RowChange row) =>
+        NewImportNote.IsOfDecision(row.Table, row.Id) ? new(CoreTables.Decision, row.Origin, row.Id, [row.Values[0], []]) : row;
+
+    private Task ApplyAsync(List<RowChange> changes, CancellationToken cancel) =>
+        CallAsync(p => p.ApplyAsync(changes, cancel), () => Count(changes));
 
     /// <param name="count">Runs before the projections, which can use caches, and after them, because caches can use projections.</param>
     private async Task CallAsync(Func<IProjection, Task> call, Action count)

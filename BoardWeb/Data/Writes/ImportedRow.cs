@@ -17,4 +17,12 @@ public sealed record ImportedRow(Guid Id, Table Table, object?[] Values) : NewRo
 
 /// <summary>Tells all boards about imported rows, which the change feed does not find.</summary>
 /// <param name="Topic">A topic that they change; the empty id if there is none.</param>
-public sealed record NewImportNote(Guid Id, Guid Topic) : NewRow(Id, CoreTables.ImportNote, [Topic]);
+public sealed record NewImportNote(Guid Id, Guid Topic) : NewRow(Id, CoreTables.ImportNote, [Topic])
+{
+    /// <summary>The <see cref="IdMarks"/> of a note that stands for only one decision on its topic: one with an effect, or one for the
+    /// log. The feed hands it on as a decision, so that boards keep the rest of their memory.</summary>
+    public const byte OfEffect = 0x71,
+        OfRecord = 0x72;
+
+    public static bool IsOfDecision(Table table, Guid id) => table == CoreTables.ImportNote && IdMarks.Of(id) is OfEffect or OfRecord;
+}

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Web.Fragments;
+using Connect.Node.Database;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Answers;
@@ -22,6 +23,7 @@ public sealed record Answered(Guid Topic, Guid Post) : TopicDetail
 public sealed class AnswerReader(BoardDatabase database, ChangeFeed feed, TopicDirectory directory)
     : IProjection,
         ITopicPart,
+        IAnsweredTopics,
         IDependentPosts
 {
     /// <summary>The maximum number of cached answers, about 400 bytes each.</summary>
@@ -44,7 +46,13 @@ public sealed class AnswerReader(BoardDatabase database, ChangeFeed feed, TopicD
             ? []
             : from answer in await OfAsync(topics.Where(_marked.ContainsKey), cancel)
             where answer.Value.Shown is not null
-            select (answer.Key, (TopicDetail)new Answered(answer.Key, answer.Value.Shown!.Value));
+            select (
+                answer.Key,
+                (TopicDetail)new Answered(answer.Key, answer.Value.Shown!.Value) { AcceptedAt = Uuid7.TimeOf(answer.Value.Latest) }
+            );
+
+    public Task<List<Guid>> BetweenAsync(DateTimeOffset first, DateTimeOffset last, CancellationToken cancel) =>
+        database.ReadAsync(c => AnswerTable.TopicsBetween(c, Uuid7.LowestAt(first), Uuid7.LowestAt(last)), cancel);
 
     /// <summary>The question shows the answer, and an earlier answer loses its mark.</summary>
     async ValueTask<IEnumerable<Guid>> IDependentPosts.OfAsync(PostView changed, CancellationToken cancel) =>

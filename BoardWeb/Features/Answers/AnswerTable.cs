@@ -62,6 +62,13 @@ public static class AnswerTable
             .Select(row => (Ids.Of(row.Topic), Ids.Of(row.Post)))
             .ToList();
 
+    public static List<Guid> TopicsBetween(DbConnection connection, Guid first, Guid last) =>
+        connection
+            .QueryOnce<byte[]>(
+                $"SELECT p.topic_id FROM accepted_answer a JOIN post p ON p.id = a.post_id WHERE a.id BETWEEN 0x{first:N} AND 0x{last:N}"
+            )
+            .ConvertAll(Ids.Of);
+
     /// <summary>The answers by topic.</summary>
     /// <param name="posts">All posts of these topics that have rows.</param>
     public static Dictionary<Guid, TopicAnswer> Read(DbConnection connection, IEnumerable<Guid> posts) =>

@@ -15,6 +15,7 @@ internal sealed class AnswersFeature : Feature
         services.AddSingleton(AnswerTable.Declaration);
         services.AddProjection<AnswerReader>().AddSingleton<ITopicPart>(p => p.GetRequiredService<AnswerReader>());
         services.AddSingleton<IDependentPosts>(p => p.GetRequiredService<AnswerReader>());
+        services.AddSingleton<IAnsweredTopics>(p => p.GetRequiredService<AnswerReader>());
         services.AddSingleton<AnswerWriter>().AddSingleton(AnswerWriter.Notice).AddSingleton<IPostPart, AnswerMarks>();
         services.AddSingleton<IContributionPart, AcceptedAnswers>();
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Answers/_Accept.cshtml"));

@@ -34,6 +34,7 @@ internal sealed record EarlierWords(NewRow Row, string[] Key, string[] Content)
             _ when row.Table == CoreTables.Decision && Shows(row) => new(row, ["subject_id", "property"], ["value"]),
             _ when row.Table == CoreTables.PostRevision && row["kind"] is RevisionKind.Edit => new(row, ["post_id", "kind"], ["body"]),
             _ when row.Table == CoreTables.Poll && row["question"] is not null => new(row, ["post_id", "kind"], ["question", "choices"]),
+            _ when row.Table.IsPartOfPost && WordsIn(row) is [_, ..] words => new(row, [.. row.Table.Key], words),
             _ when row.Table == CoreTables.TopicTag && row["given"] is true => new(row, ["topic_id", "name"], ["given"]),
             _ => null,
         };
@@ -51,6 +52,9 @@ internal sealed record EarlierWords(NewRow Row, string[] Key, string[] Content)
         var next = rows.FindLastIndex(row => row.IsSame) + 1;
         return next < rows.Count ? Ids.Of(rows[next].Id) : null;
     }
+
+    private static string[] WordsIn(NewRow row) =>
+        [.. row.Table.Columns.Where(c => c.Holds == ColumnContent.Words && row[c.Name] is not (null or "")).Select(c => c.Name)];
 
     private static bool Shows(NewRow decision) =>
         decision["property"] is DecisionProperty.Review

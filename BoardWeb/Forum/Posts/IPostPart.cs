@@ -14,6 +14,9 @@ public interface IPostPart
     /// <summary>As <see cref="AddToFoot"/>, beside the name of the author.</summary>
     void AddBesideName(HtmlBuilder html, PostView post) { }
 
+    /// <summary>As <see cref="AddToFoot"/>, for a block above the text.</summary>
+    void AddAboveText(HtmlBuilder html, PostView post) { }
+
     /// <summary>A Razor component for a block below the text, which reads only its parameter <c>Post</c>. Null for most posts.</summary>
     Type? BelowOf(PostView post) => null;
 

@@ -51,7 +51,7 @@ internal readonly record struct PostCard(PostView Post, string Text, string Belo
         }
         else
         {
-            AddText(html);
+            AddText(html, parts);
             AddFoot(html, parts);
         }
         html.Add($"</article>");
@@ -84,11 +84,13 @@ internal readonly record struct PostCard(PostView Post, string Text, string Belo
         html.Add($"</header>");
     }
 
-    private void AddText(HtmlBuilder html)
+    private void AddText(HtmlBuilder html, IPostPart[] parts)
     {
         var isIgnored = Post.DetailOf<IgnoredPost>() is not null;
         if (isIgnored)
             html.Add($"<details class=\"folded ignored\"><summary>{T["PostIgnored"]}</summary>\n");
+        foreach (var part in parts)
+            part.AddAboveText(html, Post);
         html.Add($"<div class=\"prose\" dir=\"auto\">{(MarkupString)PostFolding.Fold(Text)}</div>{(MarkupString)Below}");
         if (isIgnored)
             html.Add($"</details>");

@@ -13,6 +13,9 @@ public abstract record TopicDetail
 
     /// <summary>The post that answers the topic, if this detail says so. Search engines then get the topic as a question.</summary>
     public virtual Guid? AcceptedAnswer => null;
+
+    /// <summary>When the <see cref="AcceptedAnswer"/> was chosen.</summary>
+    public DateTimeOffset? AcceptedAt { get; init; }
 }
 
 /// <summary>What a feature knows about a topic and one reader.</summary>

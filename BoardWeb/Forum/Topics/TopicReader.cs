@@ -277,6 +277,7 @@ public sealed class TopicReader(
 
     private async ValueTask<TopicView> WithLockReasonAsync(TopicView topic, Viewer viewer, CancellationToken cancel) =>
         topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes, Reason.Length: > 0 } locked
+        && locked is not { IsImported: true, Reason: Node.Decisions.TimerKinds.Reason }
         && await earlier.IncludeAsync(viewer, topic.Id, locked.Id, viewer.MayIn(Right.ReadHidden, topic.Channel), cancel)
             ? topic with
             {

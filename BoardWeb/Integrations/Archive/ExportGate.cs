@@ -78,7 +78,7 @@ public sealed class ExportGate(BoardDatabase database, PostReader posts, Decisio
             return post?.State.Move is null;
         if (row.Table == CoreTables.Mention)
             return row["named"] is "";
-        var repeatsText = row.Table == CoreTables.Poll || (row.Table == CoreTables.PostRevision && row["kind"] is RevisionKind.Edit);
+        var repeatsText = row.Table.IsPartOfPost || (row.Table == CoreTables.PostRevision && row["kind"] is RevisionKind.Edit);
         return !repeatsText || (post is not null && (row.IdIn("author_id") == post.StoredAuthor || row.IdIn("author_id") == post.AuthorId));
     }
 }

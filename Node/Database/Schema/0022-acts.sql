@@ -50,6 +50,32 @@ CREATE TABLE IF NOT EXISTS act (
   KEY by_origin (node, id)                      -- for the change feed
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
+CREATE TABLE IF NOT EXISTS topic_event (        -- of each post the latest counts
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  post_id BINARY(16) NOT NULL,
+  author_id BINARY(16) NOT NULL,
+  state VARCHAR(10) NOT NULL,                   -- planned, cancelled, removed
+  starts_at BIGINT UNSIGNED NOT NULL,           -- milliseconds since 1970
+  ends_at BIGINT UNSIGNED NOT NULL,             -- 0: no end was given
+  all_day BOOLEAN NOT NULL,                     -- both times are 00:00 UTC, of the first and of the last day
+  time_zone VARCHAR(64) NOT NULL,               -- in which it was entered; empty for UTC
+  place VARCHAR(200) NOT NULL,
+  KEY by_post (post_id, id),
+  KEY by_origin (node, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS event_answer (       -- of each post and person the latest counts
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  post_id BINARY(16) NOT NULL,
+  author_id BINARY(16) NOT NULL,
+  answer VARCHAR(10) NOT NULL,                  -- going, maybe, none
+  KEY by_post (post_id, author_id, id),
+  KEY by_author (author_id, id),
+  KEY by_origin (node, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
 CREATE TABLE IF NOT EXISTS held_grant (         -- of each act the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,

@@ -62,10 +62,11 @@ internal sealed class PlacedWords(BoardState state, bool withRemovals = true)
         var shown = Unless(deletion is not null, post, AfterReview(post, ofTopic));
         var text = state.TextOf(post);
         var poll = Rows.With("poll", "post_id", post["id"]).LastOrDefault(row => row["kind"] is "open" or "secret");
+        var meeting = Rows.With("topic_event", "post_id", post["id"]).LastOrDefault();
         var files = Rows.With("file", "author_id", post["author_id"])
             .Where(file => text.Contains($"{Guid.Parse(file["id"])}", StringComparison.Ordinal))
             .SelectMany(file => In(file["name"], file, place, Unless(state.Has(file["id"], "hidden"), file, shown)));
-        var all = In($"{text} {poll?["question"]}", post, place, shown).Concat(files);
+        var all = In($"{text} {poll?["question"]} {meeting?["place"]}", post, place, shown).Concat(files);
         return Waits(post) ? all.Select(word => word with { Waits = true }) : all;
     }
 

@@ -58,6 +58,7 @@ internal static class Powers
             ("members create channels", state.Has(BoardState.Board, "board-channels")),
             .. start.Groups.Select(group => ($"members can join {group}", state.JoiningOf(group) == "open")),
             .. start.Rows.Of("topic").Select(topic => ($"readers can reply in {topic}", !state.Has(topic["id"], "locked"))),
+            .. start.Rows.Of("topic").Select(topic => ($"no timer locks {topic}", !state.Has(topic["id"], "timer-lock"))),
             .. start.Rows.Of("topic").Select(topic => ($"nobody waits in {topic}", !state.Has(topic["id"], "slow-mode"))),
             .. state.Rows.Of("invitation").Select(link => ($"the invitation {link["id"]} works", state.Has(link["id"], "invitation"))),
         ];

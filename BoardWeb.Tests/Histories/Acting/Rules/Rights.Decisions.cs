@@ -97,6 +97,7 @@ internal sealed partial class Rights
             "title" => Renames(topic) || (value == "…" && LosesTitle(topic)),
             "idea-status" or "assignee" => ChangesTopic(topic),
             "locked" or "pinned" or "hidden" or "posts-moved" or "merged-into" => ChangesTopic(topic),
+            "timer-lock" or "timer-unpin" or "timer-answer" => ChangesTopic(topic),
             "channel" => ChangesTopic(topic) && Me.ModeratesChannel(value),
             "topic-audience" => ChangesTopic(topic) && Me.IsStaff,
             "waits" => Reviews(topic, topic),

@@ -72,7 +72,10 @@ internal sealed partial class Rights(Step step)
             "idea_vote" => Me.Writes && (row["given"] == "0" || VotesFor(row["topic_id"])),
             "participant" => ChangesParticipant(row),
             "topic_tag" or "accepted_answer" => step.Creates("topic", row["topic_id"]) || Renames(Rows.Find("topic", row["topic_id"])),
-            "poll" => step.Creates("post", row["post_id"]) || Edits(PostOf(row)),
+            "event_answer" => row["answer"] == "none"
+                ? Me.Writes && Me.Sees(PostOf(row))
+                : RespondsTo(PostOf(row)) && IsUnlocked(State.TopicOf(row)),
+            "poll" or "topic_event" => step.Creates("post", row["post_id"]) || Edits(PostOf(row)),
             "vote" or "secret_vote" => RespondsTo(PostOf(row))
                 && IsUnlocked(State.TopicOf(row))
                 && !(row.Table != "vote" && Me.IsDelegated),
@@ -155,10 +158,13 @@ internal sealed partial class Rights(Step step)
 
     private bool SkipsWordList(Row row) =>
         !Me.IsStaff
-        && row.Table is "topic" or "post" or "post_revision" or "decision" or "topic_tag" or "channel" or "poll"
+        && row.Table is "topic" or "post" or "post_revision" or "decision" or "topic_tag" or "channel" or "poll" or "topic_event"
         && row["property"] != "waits"
         && row["given"] != "0"
-        && $"{row["title"]} {row["body"]} {row["value"]} {row["name"]} {row["question"]}".Contains(ListedWord, StringComparison.Ordinal)
+        && $"{row["title"]} {row["body"]} {row["value"]} {row["name"]} {row["question"]} {row["place"]}".Contains(
+            ListedWord,
+            StringComparison.Ordinal
+        )
         && Rows.With("decision", "property", "word").LastOrDefault()?["value"].Split(':') is ["wait" or "refuse", _]
         && step.Decision("waits") is null
         && !HadListedWord(row);
@@ -170,6 +176,7 @@ internal sealed partial class Rights(Step step)
         {
             "post_revision" => State.TextOf(PostOf(row)!),
             "poll" => string.Concat(Rows.With("poll", "post_id", row["post_id"]).Select(poll => poll["question"])),
+            "topic_event" => Rows.With("topic_event", "post_id", row["post_id"]).LastOrDefault()?["place"],
             "decision" => Rows.Decided(row["subject_id"], row["property"]) is [_, ..] value ? value : State.SubjectOf(row)?["title"],
             _ => null,
         };

@@ -1,0 +1,220 @@
+using Connect.BoardWeb.Integrations;
+using Connect.BoardWeb.Tests.Histories.Model;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Histories.TwoSides;
+
+/// <summary>Two sides with one clock, which tests only put forward. Each side is a sender.</summary>
+public sealed class TimedSides : IAsyncDisposable
+{
+    private Sides? _sides;
+
+    internal ClockedBoard Clock { get; } = new();
+
+    public ValueTask DisposeAsync() => _sides?.DisposeAsync() ?? default;
+
+    internal async Task<Sides> OnAsync(StageOn stage) => _sides ??= await Sides.StartAsync(stage, Clock);
+}
+
+/// <summary>Timers and reminders count once, although both sides of a partition act. The jobs can also run by themselves.</summary>
+public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : IClassFixture<TimedSides>
+{
+    private const string Timers = "timers",
+        Reminders = "event reminders";
+
+    [Fact]
+    public async Task Both_sides_fire_a_timer_as_one_decision_and_a_late_side_does_not_overrule_a_moderator()
+    {
+        var sides = await timed.OnAsync(stage);
+        var topic = await sides.A.TopicAsync();
+        await sides.A.CallAsync($"PATCH topics/{topic}", new { pinned = true });
+        await sides.A.CallAsync($"PUT topics/{topic}/timers", new { lockAt = In(1), unpinAt = In(1) });
+        await sides.ExchangeAsync();
+        await RunAsync(sides.A, Timers);
+        Assert.Contains("will be locked", await sides.A.ReadAsync(topic, sides.Guest));
+
+        await RunAsync(sides.A, Timers, hours: 2);
+        Assert.Equal(403, (await sides.A.TryAsync($"POST topics/{topic}/posts", new { body = "Late" }, sides.Author)).Status);
+        await sides.A.CallAsync($"PATCH topics/{topic}", new { locked = false });
+        await RunAsync(sides.B, Timers, hours: 1);
+        Assert.Equal(["1"], await ValuesAsync(sides.B, topic, "locked"));
+        Assert.Empty(
+            (await DecisionsAsync(sides.B, topic)).ExceptBy((await DecisionsAsync(sides.A, topic)).Select(d => d.Contents), d => d.Contents)
+        );
+
+        await sides.ExchangeAsync();
+        foreach (var side in sides.Both)
+        {
+            await RunAsync(side, Timers);
+            Assert.Equal(["1", ""], await ValuesAsync(side, topic, "locked"));
+            Assert.Equal(["1", ""], await ValuesAsync(side, topic, "pinned"));
+            Assert.DoesNotContain("This topic will be", await side.ReadAsync(topic, sides.Guest));
+            await side.ReplyAsync(topic, "Open again");
+        }
+    }
+
+    [Fact]
+    public async Task A_timer_needs_the_right_when_it_fires_and_does_not_wait_for_its_return()
+    {
+        var sides = await timed.OnAsync(stage);
+        var (side, mona) = (sides.A, await sides.JoinAsync("Mona"));
+        var slug = await side.ChannelAsync();
+        await side.CallAsync($"PATCH channels/{slug}", new { moderators = new { people = (string[])["Mona"] }, allowMoreReaders = true });
+        var (kept, moved) = (await side.TopicAsync(channel: slug), await side.TopicAsync(channel: slug));
+        foreach (var topic in (Guid[])[kept, moved])
+            await side.CallAsync($"PUT topics/{topic}/timers", new { lockAt = In(1) }, mona);
+        await side.CallAsync($"PATCH topics/{moved}", new { channel = "general" });
+
+        await RunAsync(side, Timers, hours: 2);
+        await side.CallAsync($"PATCH topics/{moved}", new { channel = slug });
+        await RunAsync(side, Timers);
+
+        Assert.Equal(["1"], await ValuesAsync(side, kept, "locked"));
+        Assert.Empty(await ValuesAsync(side, moved, "locked"));
+        Assert.Single(await ValuesAsync(side, moved, "timer-skipped"));
+        var locking = (await DecisionsAsync(side, kept)).Single(row => row["property"] == "locked");
+        Assert.Contains(await side.Replica.AllAsync(), act => act["row_id"] == locking["id"] && act["maker_id"] != "");
+    }
+
+    [Fact]
+    public async Task A_topic_is_locked_days_after_its_answer_unless_that_was_taken_back_or_is_older_than_the_timer_of_the_channel()
+    {
+        var side = (await timed.OnAsync(stage)).A;
+        var slug = await side.ChannelAsync();
+        var (old, own) = (await AnsweredAsync(), await AnsweredAsync());
+        timed.Clock.Error += TimeSpan.FromHours(1);
+        await side.CallAsync($"PUT channels/{slug}/timers", new { lockDaysAfterAnswer = 7 });
+        var (usual, exempt, takenBack) = (await AnsweredAsync(), await AnsweredAsync(), await AnsweredAsync());
+        await side.CallAsync($"PUT topics/{own}/timers", new { lockDaysAfterAnswer = 1 });
+        await side.CallAsync($"PUT topics/{exempt}/timers", new { lockDaysAfterAnswer = 0 });
+        await side.CallAsync($"DELETE topics/{takenBack}/answer");
+        await side.CallAsync($"PUT channels/{slug}/timers", new { lockDaysAfterAnswer = 2 });
+
+        foreach (
+            var expected in (Guid[][])
+                [
+                    [own],
+                    [own, usual],
+                ]
+        )
+        {
+            await RunAsync(side, Timers, hours: 25);
+            var locked = (await side.Replica.AllAsync())
+                .Where(row => row["property"] == "locked")
+                .Select(row => Guid.Parse(row["subject_id"]));
+            Assert.Equal(expected, new[] { old, own, usual, exempt, takenBack }.Intersect(locked));
+        }
+
+        async Task<Guid> AnsweredAsync()
+        {
+            var topic = await side.TopicAsync(channel: slug);
+            await side.CallAsync($"PUT topics/{topic}/answer", new { post = await side.ReplyAsync(topic, "Like this") });
+            return topic;
+        }
+    }
+
+    [Fact]
+    public async Task An_export_brings_an_event_its_answers_and_a_timer_to_another_board()
+    {
+        var sides = await timed.OnAsync(stage);
+        var made = await sides.A.CallAsync("POST channels/general/topics", new { title = "Launch", body = "All hands" });
+        var (topic, post) = ($"{made["id"]}", $"{made["postId"]}");
+        await sides.A.CallAsync($"PUT posts/{post}/event", new { startsAt = In(900), timeZone = "Asia/Tokyo" });
+        await sides.A.CallAsync($"PUT posts/{post}/event/answer", new { answer = "going" });
+        await sides.A.CallAsync($"PUT topics/{topic}/timers", new { lockAt = In(900), lockDaysAfterAnswer = 3 });
+
+        var lines = (await sides.A.TryAsync("GET export")).Body.Split('\n').Where(line => line.Contains(topic) || line.Contains(post));
+        var content = new StringContent(string.Join('\n', lines), null, "application/jsonl");
+        await sides.B.Board.SendAsync(sides.Administrator, new(HttpMethod.Post, "/api/v1/import") { Content = content });
+
+        foreach (var call in (string[])[$"GET posts/{post}/event", $"GET topics/{topic}/timers"])
+            Assert.Equal($"{await sides.A.CallAsync(call)}", $"{await sides.B.CallAsync(call)}");
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_webhook_learns_that_a_timer_has_fired()
+    {
+        var side = (await timed.OnAsync(stage)).A;
+        await using var receiver = await WebhookReceiver.StartAsync();
+        var hook = await side.CallAsync("POST hooks", new { url = receiver.Url, events = (string[])["timer.fired"] });
+        var topic = await side.TopicAsync();
+        await side.CallAsync($"PUT topics/{topic}/timers", new { lockAt = In(1) });
+        await RunAsync(side, Timers, hours: 2);
+        await receiver.WaitAsync(1).WithJobAsync("webhooks", side.Board.Node);
+        await side.CallAsync($"DELETE hooks/{hook["id"]}");
+        Assert.Contains($"{topic}", receiver.Deliveries.First().Body);
+        Assert.True(receiver.Deliveries.First().Data.GetProperty("timer").GetProperty("locked").GetBoolean());
+    }
+
+    [Fact]
+    public async Task The_latest_change_and_answer_count_and_people_are_told_once_also_after_a_move()
+    {
+        var sides = await timed.OnAsync(stage);
+        var (startsAt, topic) = (In(30), await sides.A.TopicAsync());
+        var post = (Guid)(await sides.A.CallAsync($"GET topics/{topic}/posts"))["items"]![0]!["id"]!;
+        var address = $"posts/{post}/event";
+        await sides.A.CallAsync($"PUT {address}", new { startsAt });
+        await sides.ExchangeAsync();
+        await sides.A.CallAsync($"PUT {address}/answer", new { answer = "going" }, sides.Member);
+        await sides.B.CallAsync($"PUT {address}/answer", new { answer = "maybe" }, sides.Member);
+        await sides.A.CallAsync($"PUT {address}/answer", new { answer = "going" }, sides.Author);
+        await sides.B.CallAsync($"DELETE {address}/answer", who: sides.Author);
+        await sides.B.CallAsync($"PUT {address}", new { startsAt, place = "Shed" });
+        await sides.A.CallAsync($"PUT {address}", new { startsAt, place = "Crane" });
+        await sides.ExchangeAsync();
+
+        await RunAsync(sides.A, Reminders, hours: 1);
+        Assert.Equal(["event-edit"], await NoticesAsync(sides.A, sides.Member));
+        await RunAsync(sides.A, Reminders, hours: 6);
+        await RunAsync(sides.B, Reminders);
+        await sides.ExchangeAsync();
+        foreach (var side in sides.Both)
+        {
+            Assert.Matches("Crane.*0 going, 1 maybe", await side.ReadAsync(topic, sides.Guest));
+            Assert.Equal(["event-soon", "event-edit"], await NoticesAsync(side, sides.Member));
+            Assert.Empty(await NoticesAsync(side, sides.Author));
+        }
+
+        var other = await sides.A.TopicAsync();
+        await sides.A.MoveAsync(topic, other);
+        await RunAsync(sides.A, Reminders);
+        address = $"posts/{await sides.A.IdAsync(post)}/event";
+        await sides.A.CallAsync($"DELETE {address}");
+        await sides.A.CallAsync($"DELETE posts/{await sides.A.IdAsync(post)}");
+        await RunAsync(sides.A, Reminders, hours: 1);
+        await sides.A.CallAsync($"POST posts/{await sides.A.IdAsync(post)}/restore");
+        await sides.A.CallAsync($"PATCH topics/{other}", new { channel = Sides.Staff });
+        await sides.A.CallAsync($"PUT {address}", new { startsAt = In(5) });
+        await RunAsync(sides.A, Reminders, hours: 1);
+        Assert.Equal(["event-off", "event-soon", "event-edit"], await NoticesAsync(sides.A, sides.Member));
+
+        var answers = (await sides.A.Replica.AllAsync()).FindAll(row => row["answer"] == "maybe");
+        var member = answers[0]["author_id"];
+        await sides.A.CallAsync($"POST accounts/{Guid.Parse(member)}/close", new { name = "Ben", posts = "anonymous" });
+        await sides.A.Replica.EraseAsync();
+        Assert.DoesNotContain(await sides.A.Replica.AllAsync(), row => row.Contents.Contains("event") && row.Contents.Contains(member));
+    }
+
+    private static async Task<IEnumerable<string>> NoticesAsync(Side side, Login who) =>
+        (await side.CallAsync("GET notifications", who: who))["items"]!
+            .AsArray()
+            .Select(item => $"{item!["kind"]}")
+            .Where(kind => kind.StartsWith("event-", StringComparison.Ordinal));
+
+    private static async Task<IEnumerable<Row>> DecisionsAsync(Side side, Guid topic) =>
+        (await side.Replica.AllAsync()).Where(row => row.Table == "decision" && row["subject_id"] == $"{topic:N}");
+
+    private static async Task<IEnumerable<string>> ValuesAsync(Side side, Guid topic, string property) =>
+        (await DecisionsAsync(side, topic)).Where(d => d["property"] == property).OrderBy(d => Guid.Parse(d["id"])).Select(d => d["value"]);
+
+    private DateTimeOffset In(int hours) => timed.Clock.GetUtcNow().AddHours(hours);
+
+    /// <summary>On a busy machine, a board can lose the role of the sender for a moment.</summary>
+    private Task RunAsync(Side side, string job, int hours = 0)
+    {
+        timed.Clock.Error += TimeSpan.FromHours(hours);
+        var (node, runs) = (side.Board.Node, 0);
+        return node.RunJobUntilAsync(job, () => Task.FromResult(node.Service<SenderSelection>().IsThisNode && ++runs > 1), "it sends");
+    }
+}

@@ -1,0 +1,84 @@
+using System.Text;
+using Connect.BoardWeb.Api.Feeds;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Settings;
+using Connect.Node.Database;
+using Connect.Node.Settings;
+using Ical.Net;
+using Ical.Net.CalendarComponents;
+using Ical.Net.DataTypes;
+using Ical.Net.Serialization;
+
+namespace Connect.BoardWeb.Features.Events;
+
+/// <summary>Events as iCalendar files (RFC 5545). Nothing repeats, so times are in UTC, and no program needs the rules of a zone.</summary>
+internal static class CalendarFiles
+{
+    /// <summary>Each event needs its post, so a file has as many as the longest list of the API.</summary>
+    private const int MaxEvents = 200;
+
+    /// <summary>A calendar that subscribes drops what the file lacks, so past events stay for a while.</summary>
+    private static readonly TimeSpan Kept = TimeSpan.FromDays(7);
+
+    public static void Map(WebApplication app)
+    {
+        app.MapGet("/events.ics", OfAllAsync).ExcludeFromDescription();
+        app.MapGet("/p/{id:guid}/event.ics", OfOneAsync).ExcludeFromDescription();
+    }
+
+    private static async Task<IResult> OfAllAsync(
+        bool? mine,
+        HttpContext context,
+        EventReader events,
+        BoardSettingsReader board,
+        TimeProvider time
+    )
+    {
+        var (found, _) = await events.PageAsync(
+            context.User,
+            new(time.GetUtcNow() - Kept, mine == true, MaxEvents),
+            context.RequestAborted
+        );
+        var calendar = new Calendar();
+        calendar.AddProperty("X-WR-CALNAME", TextOf(board.Current.Title));
+        return FileOf(calendar, found, context, "events.ics");
+    }
+
+    private static async Task<IResult> OfOneAsync(Guid id, HttpContext context, EventReader events) =>
+        await events.FindAsync(id, context.User, context.RequestAborted) is { } found
+            ? FileOf(new(), [found], context, "event.ics")
+            : Results.NotFound();
+
+    private static IResult FileOf(Calendar calendar, List<ListedEvent> events, HttpContext context, string name)
+    {
+        var root = FeedEndpoints.RootOf(context, context.RequestServices.GetRequiredService<NodeSettings>());
+        calendar.Method = CalendarMethods.Publish;
+        events.ForEach(listed => calendar.Events.Add(EntryOf(listed, root)));
+        var text = new CalendarSerializer().SerializeToString(calendar)!;
+        return Results.File(Encoding.UTF8.GetBytes(text), "text/calendar; charset=utf-8", name);
+    }
+
+    private static CalendarEvent EntryOf(ListedEvent listed, Uri root)
+    {
+        var (plan, changed, link) = (listed.Event.Plan, Uuid7.TimeOf(listed.Event.Version), new Uri(root, listed.Post.Address));
+        var end = plan.IsAllDay ? (plan.EndsAt ?? plan.StartsAt).AddDays(1) : plan.EndsAt;
+        return new()
+        {
+            Uid = $"{PostEvent.KeyOf(listed.Post)}",
+            // It must rise with each change, and be the same on all nodes.
+            Sequence = (int)Math.Clamp((changed - Uuid7.TimeOf(listed.Post.Id)).TotalSeconds, 0, int.MaxValue),
+            DtStamp = new(changed.UtcDateTime),
+            DtStart = TimeOf(plan.StartsAt),
+            DtEnd = end is null ? null : TimeOf(end.Value),
+            Summary = TextOf(listed.Topic.Title),
+            Location = plan.Place.Length == 0 ? null : TextOf(plan.Place),
+            Description = link.AbsoluteUri,
+            Url = link,
+            Status = plan.IsCancelled ? EventStatus.Cancelled : EventStatus.Confirmed,
+        };
+
+        CalDateTime TimeOf(DateTimeOffset at) => plan.IsAllDay ? new(DateOnly.FromDateTime(at.UtcDateTime)) : new(at.UtcDateTime);
+    }
+
+    private static string TextOf(string typed) => UserText.OneLine(UserText.ForXml(typed));
+}

@@ -1,0 +1,48 @@
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Pages;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Connect.BoardWeb.Features.Events;
+
+/// <summary>Adds an event to a post, or changes, cancels or removes it.</summary>
+[Authorize]
+public sealed class EditEventModel(PostReader posts, EventWriter writer) : BoardPage
+{
+    public PostView Post { get; private set; } = null!;
+
+    public EventForm Form { get; private set; } = EventForm.Of(FormCollection.Empty);
+
+    /// <summary>Null if the post has no event.</summary>
+    public EventPlan? Plan => PostEvent.Of(Post)?.Plan;
+
+    public async Task<IActionResult> OnGetAsync(CancellationToken cancel)
+    {
+        if (Plan is { } plan)
+            Form = EventForm.Of(plan);
+        return await writer.WhyNotChangeAsync(User, Post, cancel) is { } why ? Refused(why) : Page();
+    }
+
+    public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
+    {
+        if (await writer.WhyNotChangeAsync(User, Post, cancel) is { } why)
+            return Refused(why); // before the form is shown with its errors
+        if (Request.HasFormContentType)
+            Form = EventForm.Of(Request.Form);
+        var (body, invalid) = Form.Read();
+        return Written(Post.Address, invalid ?? await writer.SaveAsync(User, Post, body! with { Cancelled = Plan?.IsCancelled }, cancel));
+    }
+
+    public async Task<IActionResult> OnPostStateAsync(string? state, CancellationToken cancel) =>
+        state is EventPlan.Planned or EventPlan.Cancelled or EventPlan.Removed
+            ? Written(Post.Address, await writer.SetStateAsync(User, Post, state, cancel))
+            : BadRequest();
+
+    protected override async Task<bool> FindAsync(CancellationToken cancel)
+    {
+        if (await posts.FindAsync(RouteId, User, cancel) is not { } post)
+            return false;
+        Post = post;
+        return true;
+    }
+}

@@ -1,0 +1,75 @@
+using System.Globalization;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Languages;
+
+namespace Connect.BoardWeb.Features.Events;
+
+/// <summary>The fields of an event in a form, as they were typed. Without times, it lasts all day.</summary>
+public sealed record EventForm(string Day, string Start, string LastDay, string End, string Zone, string Place)
+{
+    private static readonly string[] TimeFormats = ["yyyy-M-d H:mm", "yyyy-M-d H:mm:ss", "yyyy-M-d"];
+
+    public bool IsFilledIn => (Day + Start + LastDay + End + Place).Length > 0;
+
+    public static EventForm Of(IFormCollection form)
+    {
+        return new(
+            Typed("EventDay"),
+            Typed("EventStart"),
+            Typed("EventLastDay"),
+            Typed("EventEnd"),
+            Typed("EventZone"),
+            Typed("EventPlace")
+        );
+
+        string Typed(string name) => $"{form[name]}".Trim();
+    }
+
+    public static EventForm Of(EventPlan plan)
+    {
+        var (first, last) = (Times.Day(plan.Local(plan.StartsAt)), Times.Day(plan.Local(plan.EndsAt ?? plan.StartsAt)));
+        var zone = plan.IsAllDay ? "" : plan.KnownZone.Id;
+        return new(first, ClockOf(plan.StartsAt), last == first ? "" : last, ClockOf(plan.EndsAt), zone, plan.Place);
+
+        string ClockOf(DateTimeOffset? time) => time is null || plan.IsAllDay ? "" : Times.Clock(plan.Local(time.Value));
+    }
+
+    /// <returns>Either the body or a refusal.</returns>
+    public (EventBody? Body, Refusal? Refusal) Read()
+    {
+        var isAllDay = Start.Length == 0;
+        if (Day.Length == 0 || (isAllDay && End.Length > 0))
+            return Invalid(T["Events.StartMissing"]);
+        var (name, fault) = EventBody.ReadZone(isAllDay ? "" : Zone);
+        if (fault is not null)
+            return Invalid(fault);
+        var until = End.Length > 0 || isAllDay ? End : "23:59";
+        var hasEnd = (LastDay + End).Length > 0;
+        if (Parse(Day, Start) is not { } start || Parse(LastDay.Length > 0 ? LastDay : Day, hasEnd ? until : Start) is not { } end)
+            return Invalid(T["Events.TimeInvalid"]);
+        // From 22:00 to 2:00.
+        if (LastDay.Length == 0 && end < start)
+            end = end.AddDays(1);
+        var zone = TimeZones.Find(name) ?? TimeZoneInfo.Utc;
+        return (MomentOf(start, zone), MomentOf(end, zone)) is ({ } first, { } last)
+            ? (new(first, last, Place, isAllDay, name), null)
+            : Invalid(T["Events.TimeSkipped", name]);
+
+        static (EventBody?, Refusal?) Invalid(string why) => (null, Refusal.Invalid("startsAt", why));
+    }
+
+    private static DateTime? Parse(string day, string clock) =>
+        DateTime.TryParseExact($"{day} {clock}".Trim(), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
+        && time.Year is > 1 and < 9999
+            ? time
+            : null;
+
+    /// <summary>The first moment at which the clocks show this time; null if they skip it.</summary>
+    private static DateTimeOffset? MomentOf(DateTime local, TimeZoneInfo zone)
+    {
+        var near = new DateTimeOffset(local, TimeSpan.Zero);
+        DateTimeOffset[] moments = [new(local, zone.GetUtcOffset(near.AddDays(-1))), new(local, zone.GetUtcOffset(near.AddDays(1)))];
+        return moments.Where(moment => zone.GetUtcOffset(moment) == moment.Offset).Min(moment => (DateTimeOffset?)moment);
+    }
+}

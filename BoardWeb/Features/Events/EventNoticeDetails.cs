@@ -1,0 +1,30 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Notifications;
+
+namespace Connect.BoardWeb.Features.Events;
+
+/// <summary>Adds the title, the time and the place to notifications, as far as the reader can see them now.</summary>
+internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics) : INoticeDetails
+{
+    public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (items.Select(PostOf).OfType<Guid>().ToHashSet() is not { Count: > 0 } ids)
+            return items;
+        var found = await posts.FindAsync(ids, user, cancel);
+        var places = await topics.FindAsync([.. found.Values.Select(post => post.Topic).Distinct()], user, cancel);
+        return items.ConvertAll(Described);
+
+        Notification Described(Notification item)
+        {
+            if (!found.TryGetValue(PostOf(item) ?? Guid.Empty, out var post) || places.Find(t => t.Id == post.Topic) is not { } topic)
+                return item;
+            var text = PostEvent.Of(post) is { } shown ? $"{item.Notice!.Text()}: {shown.Plan.WhenAndWhere()}" : null;
+            return item with { Title = topic.Title, Details = text };
+        }
+    }
+
+    private static Guid? PostOf(Notification item) =>
+        item.Kind.StartsWith("event-", StringComparison.Ordinal) && Guid.TryParse(item.Item, out var post) ? post : null;
+}

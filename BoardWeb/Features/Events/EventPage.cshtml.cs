@@ -1,0 +1,46 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Pages;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Connect.BoardWeb.Features.Events;
+
+/// <summary>One event: the form to answer, and who goes. People answer a list of events faster than they may post.</summary>
+[RateLimit("event", burst: 30, everySeconds: 2)]
+public sealed class EventPageModel(EventReader events, Attendance attendance, EventWriter writer, PostReader posts) : BoardPage
+{
+    private const int PageSize = 200;
+
+    /// <summary>The cursor of this page of people; null for the first one.</summary>
+    [FromQuery]
+    public Guid? Before { get; set; }
+
+    public ListedEvent Shown { get; private set; } = null!;
+
+    public IReadOnlyList<AttendeeItem> People { get; private set; } = [];
+
+    public Guid? Next { get; private set; }
+
+    /// <summary>Why the user cannot say that they go; null if they can, or only have to sign in.</summary>
+    public string? WhyNot { get; private set; }
+
+    public async Task<IActionResult> OnGetAsync(Guid id, CancellationToken cancel)
+    {
+        // Notifications also lead here after the event was removed or moved.
+        if (await events.FindAsync(id, User, cancel) is not { } found)
+            return await posts.FindAsync(id, User, cancel) is null ? NotFound() : LocalRedirect($"/p/{id}");
+        Shown = found;
+        WhyNot = (await writer.WhyNotAnswerAsync(User, found, cancel))?.Reason;
+        (People, Next) = await attendance.PageAsync(found.Post, User, Before, PageSize, cancel);
+        return Page();
+    }
+
+    public async Task<IActionResult> OnPostAsync(Guid id, string? answer, CancellationToken cancel)
+    {
+        // The click before can have gone to another node.
+        await LastWrite.HasArrivedAsync(HttpContext);
+        return await events.FindAsync(id, User, cancel) is { } found
+            ? WrittenOrErrorPage(found.Post.Address, await writer.AnswerAsync(User, found, answer, cancel))
+            : NotFound();
+    }
+}

@@ -1,0 +1,42 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
+
+namespace Connect.BoardWeb.Features.Events;
+
+/// <summary>How a rewind treats the events of other people: the earlier time and place are saved again.</summary>
+internal sealed class EventUndoing(PostReader posts) : IUndoRule
+{
+    public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
+    {
+        var steps = new List<UndoStep>();
+        var entries = scope.With(Undo.Post).Where(entry => entry.Value == RevisionKind.Edit).ToLookup(entry => entry.Subject);
+        foreach (var some in entries.Select(of => of.Key).Chunk(UndoScope.ReadAtOnce))
+        foreach (var post in (await posts.FindAsync(some, scope.User, cancel)).Values)
+        {
+            if (post.IsErased || post.DetailOf<PostEvent>() is not { } present)
+                continue;
+            var rows = await scope.Database.ReadAsync(c => EventTable.History(c, post.Id), cancel);
+            var values = rows.Select(row => scope.ValueOf(row.Id, row.By, EventTable.TextOf(row.Plan)));
+            if (Reversal.Of(post.Id, "event", values) is not { } found)
+                continue;
+            var undo = found with { Entries = [.. entries[post.Id]] };
+            var earlier = rows.TakeWhile(row => row.Id != undo.Rows.First).LastOrDefault()?.Plan ?? present.Plan.AsRemoved();
+            // A move copies only the latest row.
+            var isMoved = post.State.Deleted is { IsMoveAway: true } || (post.State.Move is not null && undo.Earlier is null);
+            var step = undo.ToStep(work => PlanAsync(work, post, earlier, undo.Rows.First), isMoved ? T["Events.NotRewound"] : null);
+            steps.Add(step with { Note = step.Note ?? T["Events.Rewound"] });
+        }
+        return steps;
+    }
+
+    /// <param name="gone">The row that replaced the earlier plan.</param>
+    private static async Task PlanAsync(UndoWork work, PostView post, EventPlan earlier, Guid gone)
+    {
+        work.Stage = UndoStage.Posts;
+        work.Plan.Rows.Add(next => EventWriter.Rows(next, post, work.By, earlier));
+        if (earlier.IsShown && !work.IsAllowed)
+            await work.Plan.BringsBackAsync(post.Topic, gone, CancellationToken.None);
+    }
+}

@@ -1,0 +1,91 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Features.Events;
+
+/// <summary>Changes events and answers. Pages and the API share these rules.</summary>
+/// <remarks>Each method gets a post that the user can see. Repeating a call changes nothing.</remarks>
+public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, ReviewPolicy review, TopicLocks locks, TimeProvider time)
+{
+    public static Refusal NoEvent => Refusal.NotFound(T["Events.NotFound"]);
+
+    /// <summary>A change by a moderator is also logged, and the author of the post is told.</summary>
+    public static IReadOnlyList<NewRow> Rows(Func<Guid> next, PostView post, Guid by, EventPlan plan)
+    {
+        var what = plan.State == EventPlan.Planned ? "event changed" : $"event {plan.State}";
+        return [plan.ToRow(next(), post.Id, by), .. PostPermissions.Logged(next, post, by, RevisionKind.Edit, what)];
+    }
+
+    /// <summary>Why the user cannot add or change the event of this post; null if they can. Lists show an event under the title of its
+    /// topic, so a reply has one only after a move.</summary>
+    public async Task<string?> WhyNotChangeAsync(ClaimsPrincipal user, PostView post, CancellationToken cancel)
+    {
+        if (!user.May(Right.EditPost, post))
+            return T["OnlyAuthorAndModerators"];
+        if ((PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, cancel)) is { } why)
+            return why;
+        var fits =
+            PostEvent.Of(post) is not null
+            || (post.Channel != Conversations.Channel && await database.ReadAsync(c => FirstPost.Of(c, post.Topic), cancel) == post.Id);
+        return fits ? null : T["Events.OnlyFirstPost"];
+    }
+
+    public async Task<Outcome> SaveAsync(ClaimsPrincipal user, PostView post, EventBody body, CancellationToken cancel)
+    {
+        if (await WhyNotChangeAsync(user, post, cancel) is { } why)
+            return Refusal.Forbidden(why);
+        var before = PostEvent.Of(post)?.Plan;
+        var (plan, invalid) = body.Read(before, time.GetUtcNow());
+        if (plan is null)
+            return invalid!;
+        if (plan.Place != before?.Place && await review.ReviewEditAsync(user, before?.Place ?? "", plan.Place, cancel) is { } refused)
+            return refused with { Errors = [("place", refused.Reason)] };
+        return await WriteAsync(user, post, plan);
+    }
+
+    /// <summary>Cancels an event, takes that back, or removes it. The answers stay, and count again if it returns.</summary>
+    public async Task<Outcome> SetStateAsync(ClaimsPrincipal user, PostView post, string state, CancellationToken cancel)
+    {
+        if (await WhyNotChangeAsync(user, post, cancel) is { } why)
+            return Refusal.Forbidden(why);
+        var plan = PostEvent.Of(post)?.Plan;
+        if (state == EventPlan.Removed)
+            return await WriteAsync(user, post, plan?.AsRemoved());
+        return plan is null ? NoEvent : await WriteAsync(user, post, plan with { State = state });
+    }
+
+    /// <summary>Why the user cannot say that they go; null if they can. The right to reply is not needed, so that people can answer
+    /// announcements.</summary>
+    public async Task<Refusal?> WhyNotAnswerAsync(ClaimsPrincipal user, ListedEvent listed, CancellationToken cancel)
+    {
+        if (!listed.Event.Plan.TakesAnswersAt(time.GetUtcNow()))
+            return Refusal.Conflict(T["Events.IsOver"]);
+        var why = user.WhyBarred(Right.Contribute) ?? await locks.WhyLockedAsync(listed.Topic.Id, user, cancel);
+        return (PostPermissions.WhyNotRespond(listed.Post) ?? why) is { } reason ? Refusal.Forbidden(reason) : null;
+    }
+
+    /// <summary>People can also withdraw after the event, and in a locked topic.</summary>
+    public async Task<Outcome> AnswerAsync(ClaimsPrincipal user, ListedEvent listed, string? answer, CancellationToken cancel)
+    {
+        if (answer is not (Attendance.Going or Attendance.Maybe or Attendance.None))
+            return Refusal.Invalid("answer", T["Events.AnswerInvalid"]);
+        if (answer != Attendance.None && await WhyNotAnswerAsync(user, listed, cancel) is { } refusal)
+            return refusal;
+        // A withdrawal is always written, because it must also replace an answer that has not arrived yet.
+        object?[] values = [listed.Post.Id, Identity.AccountOf(user)!.Value, answer];
+        var write = new Write(next => [new NewRow(next(), CoreTables.EventAnswer, values)]) { After = listed.Event.Version };
+        return await writes.WriteAsync(answer == listed.Answer ? Write.Nothing : write);
+    }
+
+    private Task<WriteResult> WriteAsync(ClaimsPrincipal user, PostView post, EventPlan? plan) =>
+        writes.WriteAsync(
+            plan == PostEvent.Of(post)?.Plan ? Write.Nothing : new(next => Rows(next, post, Identity.AccountOf(user)!.Value, plan!))
+        );
+}

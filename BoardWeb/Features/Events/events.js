@@ -1,0 +1,28 @@
+// Shows events in the reader's time zone, and suggests that zone in the form.
+const language = document.documentElement.lang;
+const locale = navigator.languages.find(own => own === language || own.startsWith(`${language}-`)) ?? language;
+
+// The browser also calls this for the posts that arrive later.
+customElements.define('event-card', class extends HTMLElement {
+  connectedCallback() {
+    const { start = '', end = start, days } = this.dataset;
+    const [first, last] = [new Date(start), new Date(end)];
+    const hasTime = days === undefined;
+    /** @param {Intl.DateTimeFormatOptions} options */
+    const format = options => new Intl.DateTimeFormat(locale, { timeZone: hasTime ? undefined : 'UTC', calendar: 'gregory', ...options });
+    const [month, day, time] = this.querySelectorAll('.event-day > *, .event-time');
+    month.textContent = format({ month: 'short' }).format(first);
+    day.textContent = `${hasTime ? first.getDate() : first.getUTCDate()}`;
+    time.textContent = format({ dateStyle: 'full', timeStyle: hasTime ? 'short' : undefined }).formatRange(first, last);
+  }
+});
+
+const zone = document.getElementById('event-zone');
+if (zone instanceof HTMLInputElement) {
+  zone.placeholder = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  zone.list?.append(...Intl.supportedValuesOf('timeZone').map(name => new Option(name)));
+  // Not at once, because a filled field begins a draft.
+  const suggest = () => { zone.value ||= zone.placeholder; };
+  document.querySelector('.event-fields')?.addEventListener('input', suggest);
+  zone.addEventListener('change', suggest);
+}
