@@ -11,6 +11,8 @@ namespace Connect.BoardWeb.Pages.Accounts;
 /// <summary>A page that creates an account. It has what every way to sign up asks for: an address, and the owner's questions.</summary>
 public abstract class EntryPage : BoardPage
 {
+    private readonly List<Func<Func<Guid>, Guid, IEnumerable<NewRow>>> _parts = [];
+
     [BindProperty]
     public string? Address { get; set; }
 
@@ -50,6 +52,8 @@ public abstract class EntryPage : BoardPage
             else if (answer.Length > CoreTables.MaxSignUpAnswer)
                 AddError(question.Field, T["Entry.AnswerTooLong", CoreTables.MaxSignUpAnswer, answer.Length]);
         }
+        foreach (var part in IsSignUp ? HttpContext.RequestServices.GetServices<ISignUpPart>() : [])
+            _parts.Add(await part.PlanAsync(this, InvitationCode, cancel));
     }
 
     /// <summary>The rows of these fields, for the writer's thread. It gets the source of ids and the id of the account.</summary>
@@ -61,6 +65,8 @@ public abstract class EntryPage : BoardPage
 
         IEnumerable<NewRow> Rows(Func<Guid> next, Guid account)
         {
+            foreach (var row in _parts.SelectMany(rows => rows(next, account)))
+                yield return row;
             if (address is not null)
                 yield return new NewMailAddress(next(), account, address, false);
             foreach (var (question, text) in answers)
