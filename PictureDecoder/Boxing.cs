@@ -39,6 +39,8 @@ internal static class Boxing
                 return null;
             }
         }
+        if (box.Width == box.Height && box.Fit is PictureFit.OnGround or PictureFit.InCircle)
+            image = LogoSign.Of(image);
         var inside = Math.Min((double)box.Width / image.Width, (double)box.Height / image.Height);
         var scale = box.Fit switch
         {

@@ -21,12 +21,21 @@ public readonly partial record struct BoardColor(byte Red, byte Green, byte Blue
     /// <summary>No ground of the light scheme is darker than the tint of black, whatever the accent is.</summary>
     public BoardColor InLight => Readable(Black, White.Mixed(Black, TintShare));
 
-    /// <summary>No ground of the dark scheme is lighter than the tint of white.</summary>
-    public BoardColor InDark => Readable(White, DarkCard.Mixed(White, TintShare));
+    /// <summary>No ground of the dark scheme is lighter than the tint of white. White makes a color gray, so it is added last.
+    /// </summary>
+    public BoardColor InDark => Readable(Brightest, DarkGround).Readable(White, DarkGround);
 
     public BoardColor LightTint => White.Mixed(InLight, TintShare);
 
     public BoardColor DarkTint => DarkCard.Mixed(InDark, TintShare);
+
+    private static BoardColor DarkGround => DarkCard.Mixed(White, TintShare);
+
+    /// <summary>The same hue and saturation at full brightness.</summary>
+    private BoardColor Brightest =>
+        Math.Max(Red, Math.Max(Green, Blue)) is > 0 and var top
+            ? new((byte)(Red * 255 / top), (byte)(Green * 255 / top), (byte)(Blue * 255 / top))
+            : White;
 
     /// <summary>w3.org/TR/WCAG22/#dfn-relative-luminance</summary>
     private double Luminance => (0.2126 * Linear(Red)) + (0.7152 * Linear(Green)) + (0.0722 * Linear(Blue));
@@ -70,14 +79,14 @@ public readonly partial record struct BoardColor(byte Red, byte Green, byte Blue
         byte Part(byte own, byte added) => (byte)Math.Round(double.Lerp(own, added, share));
     }
 
-    /// <summary>The first color on the way to black or white that has enough contrast on this ground.</summary>
+    /// <summary>The first color on the way to another one that has enough contrast on this ground; else that one.</summary>
     private BoardColor Readable(BoardColor end, BoardColor ground)
     {
         for (var percent = 0; percent < 100; percent++)
         {
             var color = Mixed(end, percent / 100.0);
             var ratio = (color.Luminance + 0.05) / (ground.Luminance + 0.05);
-            if ((end == White ? ratio : 1 / ratio) >= MinContrast)
+            if ((end == Black ? 1 / ratio : ratio) >= MinContrast)
                 return color;
         }
         return end;

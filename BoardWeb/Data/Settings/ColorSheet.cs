@@ -10,7 +10,7 @@ public static class ColorSheet
     private const int MaxColors = 500;
 
     /// <summary>Raise it when the same colors give another stylesheet.</summary>
-    private const int Version = 1;
+    private const int Version = 2;
 
     /// <summary>Null without colors.</summary>
     public static string? AddressOf(BoardColor? accent, IEnumerable<BoardColor> channels)
