@@ -31,8 +31,13 @@ public sealed class BlockedIdentities(
     private readonly IDataProtector _protector = protection.CreateProtector("blocked-identity");
 
     /// <summary>The banned person whose closed account had this name, or one that looks like it; null if there is none.</summary>
-    public async Task<Guid?> HolderOfNameAsync(string name, CancellationToken cancel) =>
-        await BannedAmongAsync(await HoldersAsync(OfName(name), cancel), cancel);
+    public async Task<Guid?> HolderOfNameAsync(string name, CancellationToken cancel)
+    {
+        var holders = new List<Guid>();
+        foreach (var spelling in AccountName.SpellingsOf(name))
+            holders.AddRange(await HoldersAsync(OfName(spelling), cancel));
+        return await BannedAmongAsync(holders, cancel);
+    }
 
     /// <summary>True if the address is that of another person who is banned.</summary>
     public async Task<bool> HasAddressAsync(string address, Guid except, CancellationToken cancel)

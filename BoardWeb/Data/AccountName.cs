@@ -12,6 +12,10 @@ public static class AccountName
 {
     public const int MaxLength = BoardLimits.MaxName;
 
+    /// <summary>Computers type the first, and phones the second.</summary>
+    private const char Apostrophe = '\'',
+        CurlyApostrophe = '’';
+
     /// <summary>The error in a name, or null.</summary>
     public static string? Fault(string? name)
     {
@@ -23,6 +27,8 @@ public static class AccountName
             return T["NameEnds"];
         if (name.Contains("  ", StringComparison.Ordinal))
             return T["NameSpaces"];
+        if (name.Contains(Apostrophe) && name.Contains(CurlyApostrophe))
+            return T["NameCharacter", CurlyApostrophe];
         var alphabets = new HashSet<string>();
         var marks = new HashSet<Rune>(); // on the last letter
         foreach (var rune in name.EnumerateRunes())
@@ -32,6 +38,8 @@ public static class AccountName
                 marks.Clear();
             else if (!marks.Add(rune))
                 return T["NameCharacter", rune];
+            if (rune.Value is Apostrophe or CurlyApostrophe)
+                continue;
             if (rune.Value < 0x80)
             {
                 if (Rune.IsLetter(rune))
@@ -65,7 +73,14 @@ public static class AccountName
     /// <inheritdoc cref="NameKeys.Of"/>
     public static string KeyOf(string name) => NameKeys.Of(name);
 
-    /// <summary>True if no valid name has this key. Mixed alphabets do not count, because keys of valid names mix them too.</summary>
+    public static bool IsApostrophe(char c) => c is Apostrophe or CurlyApostrophe;
+
+    /// <summary>The key, and that of the same name with the other apostrophe. Keys are stored, so they keep theirs.</summary>
+    public static IEnumerable<string> SpellingsOf(string key) =>
+        new[] { key, key.Replace(Apostrophe, CurlyApostrophe), key.Replace(CurlyApostrophe, Apostrophe) }.Distinct();
+
+    /// <summary>True if imports can have stored such a name without its key: it is invalid, or has an apostrophe. Mixed alphabets do not
+    /// count, because keys of valid names mix them too.</summary>
     public static bool IsOnlyImported(string key) =>
         key.StartsWith('-')
         || key.EndsWith('-')
@@ -87,7 +102,7 @@ public static class AccountName
         string? alphabet = null;
         for (var i = 0; i < text.Length; i++)
         {
-            if (char.IsAsciiDigit(text[i]) || text[i] is '-' or '_' or '.')
+            if (char.IsAsciiDigit(text[i]) || text[i] is '-' or '_' or '.' || JoinsName(text, i))
                 continue;
             var next = char.IsAsciiLetter(text[i]) ? "Latin" : AlphabetOf(char.IsSurrogate(text[i]) ? Rune.ReplacementChar : new(text[i]));
             if (next == "Kana")
@@ -102,6 +117,14 @@ public static class AccountName
     /// <summary>The displayed name, or a substitute if the account has not arrived.</summary>
     /// <param name="name">The result of <see cref="NameQueries.Shown"/>.</param>
     public static string DisplayName(string? name, Guid id) => name ?? $"~{Ids.SuffixOf(id)}";
+
+    /// <summary>An apostrophe as in "O'Brien" or "d'arcy", and not as in "Ann's".</summary>
+    private static bool JoinsName(ReadOnlySpan<char> text, int at) =>
+        at > 0
+        && IsApostrophe(text[at])
+        && text[(at + 1)..] is [var first, var second, ..]
+        && char.IsLetter(second)
+        && char.IsLetter(first);
 
     /// <summary>
     /// The alphabet of a letter, or of a sign that names in Hindi and Thai need. Null for historic alphabets, accents without a letter,

@@ -134,6 +134,21 @@ public static class NameQueries
     /// <summary>As <see cref="Owners"/>, but without <see cref="Unkeyed"/> accounts.</summary>
     public static List<(Guid Account, string Key)> WithKey(DbConnection connection, IReadOnlyList<string> keys)
     {
+        var spellings = keys.SelectMany(AccountName.SpellingsOf, (asked, stored) => (Asked: asked, Stored: stored)).Distinct().ToList();
+        var found = WithExactKey(connection, spellings.ConvertAll(key => key.Stored));
+        return
+        [
+            .. (
+                from owner in found
+                join key in spellings on owner.Key equals key.Stored
+                orderby key.Stored != key.Asked
+                select (owner.Account, key.Asked)
+            ).Distinct(),
+        ];
+    }
+
+    private static List<(Guid Account, string Key)> WithExactKey(DbConnection connection, List<string> keys)
+    {
         var parameters = new DynamicParameters(new { keys });
         foreach (var (i, key) in keys.Index())
             parameters.Add($"k{i}", key);
@@ -166,7 +181,7 @@ public static class NameQueries
                     """,
                     new { lengths = keys.Select(key => key.EnumerateRunes().Count()) }
                 )
-                .Select(row => (Account: Ids.Of(row.Account), Key: AccountName.KeyOf(row.Name)))
+                .SelectMany(row => AccountName.SpellingsOf(AccountName.KeyOf(row.Name)), (row, key) => (Account: Ids.Of(row.Account), Key: key))
                 .Where(owner => keys.Contains(owner.Key))
                 .Take(MaxFound);
 

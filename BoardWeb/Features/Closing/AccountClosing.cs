@@ -48,7 +48,7 @@ public sealed class AccountClosing(
         var by = Identity.AccountOf(user)!.Value;
         if (WhyNot(user, account) is { } why)
             return Refusal.Forbidden(why);
-        var isNamed = AccountName.KeyOf(request.Name?.Trim() ?? "") == AccountName.KeyOf(account.Name);
+        var isNamed = AccountName.SpellingsOf(AccountName.KeyOf(request.Name?.Trim() ?? "")).Contains(AccountName.KeyOf(account.Name));
         var refusal = Refusal.OfFields(
             ("name", isNamed ? null : T["Closing.WrongName", account.Name]),
             ("posts", request.Posts is ClosingRequest.Anonymous or ClosingRequest.Erased ? null : T["Closing.ChoosePosts"])

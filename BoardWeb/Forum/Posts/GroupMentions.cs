@@ -80,7 +80,7 @@ public sealed class GroupMentions(GroupDirectory groups, AccountReader accounts,
     }
 
     /// <summary>What somebody types to mention this name.</summary>
-    public static string TextOf(string name) => name.Contains(' ') ? $"@\"{name}\"" : $"@{name}";
+    public static string TextOf(string name) => name.Contains(' ') || name.Any(AccountName.IsApostrophe) ? $"@\"{name}\"" : $"@{name}";
 
     /// <summary>The keys of the mentions that an earlier text did not have.</summary>
     public static List<string> AddedTo(string before, string body) =>

@@ -145,7 +145,7 @@ public static class Mentions
     {
         yield return key;
         for (var length = key.Length - 1; length > 0; length--)
-            if (Scripts.IsWithoutSpaces(key[length]) && AccountName.CanEndWith(key[length - 1]))
+            if ((Scripts.IsWithoutSpaces(key[length]) || AccountName.IsApostrophe(key[length])) && AccountName.CanEndWith(key[length - 1]))
                 yield return key[..length];
     }
 

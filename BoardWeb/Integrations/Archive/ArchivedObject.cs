@@ -49,7 +49,7 @@ internal static class ArchivedObject
     }
 
     private static bool HasOwnKey(Guid account, string name) =>
-        name == "~" || (NamedId.HasNoTime(account) && AccountName.Fault(name) is not null);
+        name == "~" || (NamedId.HasNoTime(account) && (AccountName.Fault(name) is not null || name.Any(AccountName.IsApostrophe)));
 
     private static object? Read(Column column, JsonElement item)
     {
