@@ -27,10 +27,10 @@ public sealed class BoardSettingsTests : IAsyncLifetime
     {
         using var admin = new PlainBrowser(_stage.A.Url);
         await admin.SignInAsync("administrator", _stage.Token);
-        Assert.Equal(10, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
+        Assert.Equal(11, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
         await admin.FollowAsync(".first-steps a");
         var own = await admin.SendAsync("main form", ("Name", "Olga"), ("Password", PlainBrowser.Password));
-        Assert.Equal(("Olga", 9), (own.QuerySelector(".me")!.TextContent, own.QuerySelectorAll(".first-steps li:not(.done) a").Length));
+        Assert.Equal(("Olga", 10), (own.QuerySelector(".me")!.TextContent, own.QuerySelectorAll(".first-steps li:not(.done) a").Length));
         using var first = new PlainBrowser(_stage.A.Url);
         Assert.NotNull((await first.SignInAsync("administrator", _stage.Token)).QuerySelector(".first-steps li.done"));
         Assert.Null((await first.SignInAsync("Olga", _stage.Token)).QuerySelector(".first-steps"));
@@ -48,7 +48,7 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         Assert.Equal("Ferry House", _stage.A.Service<BoardSettingsReader>().Current.Name);
         // A page that is rendered at this moment shows only old settings.
         Assert.Same(atItsStart, request.ServiceProvider.GetRequiredService<BoardSettings>());
-        Assert.Equal(5, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
+        Assert.Equal(7, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
         Assert.Null((await admin.SendAsync("#started")).QuerySelector(".first-steps"));
 
         using var guest = new PlainBrowser(_stage.B.Url);

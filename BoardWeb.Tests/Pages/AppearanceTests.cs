@@ -20,7 +20,7 @@ public sealed class AppearanceTests : IAsyncLifetime
         Colors = "link[href^='/look/colors.css']";
 
     private const string OnlyText = """
-        <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 400 100"><text y="60" font-size="40">Sailing Club</text></svg>
+        <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 240 200"><text y="60" font-size="40">Sailing Club</text></svg>
         """;
 
     private readonly OwnStage _stage = new(Node.Settings.Engine.MariaDB);
@@ -122,6 +122,13 @@ public sealed class AppearanceTests : IAsyncLifetime
         }
         using var forPhones = Image.NewFromBuffer(await http.GetByteArrayAsync("/icon-180.png"));
         Assert.Equal((180, 180), (forPhones.Width, forPhones.Height));
+
+        using var red = (Image.Black(64, 64) + (double[])[200, 0, 0]).Copy(interpretation: Enums.Interpretation.Srgb);
+        await _admin.SendFilesAsync("#icon", [("icon.png", red.PngsaveBuffer())]);
+        var own = Assert.Single((await SeenAsync(_guest, "/signin")).QuerySelectorAll("link[rel=icon]"));
+        using var ownIcon = Image.NewFromBuffer(await http.GetByteArrayAsync(own.GetAttribute("href")));
+        Assert.Equal([200, 0, 0], ownIcon.Getpoint(96, 96));
+        await _admin.SendAsync("#remove-icon");
 
         // The fields of earlier releases.
         await _admin.GoAsync("/settings");

@@ -20,7 +20,9 @@ public sealed class IconAndColorTests
             """;
         var made = await Pictures.FitAsync(Encoding.UTF8.GetBytes(logo), FileKind.Svg, new(192, 192, PictureFit.OnGround));
         using var icon = Image.NewFromBuffer(made.Picture!.Whole.Bytes);
-        Assert.All([icon.Getpoint(96, 40), icon.Getpoint(96, 152), icon.Getpoint(152, 96)], point => Assert.True(point is [> 230, < 30, < 30]));
+        Assert.All([icon.Getpoint(96, 40), icon.Getpoint(96, 152), icon.Getpoint(152, 96)], point =>
+            Assert.True(point is [> 230, < 30, < 30])
+        );
     }
 
     [Theory]

@@ -57,17 +57,19 @@ public static class AppEndpoints
     /// <param name="name">One of <see cref="Sizes"/>, or "shared" for the picture of shared links.</param>
     public static string AddressOf(BoardSettings board, string name) => $"/icon-{name}.png?c={VersionOf(board)}";
 
-    private static string VersionOf(BoardSettings board) => board.Look.Logo?.File.ToString("N") ?? board.Color[1..];
+    private static string VersionOf(BoardSettings board) =>
+        board.Look.Icon is null ? board.Color[1..] : $"{board.Look.Logo?.File:N}{board.Look.OwnIcon?.File:N}";
 
     private static Task<IResult> SendSharedAsync(HttpContext context, LogoIcons icons) => SendIconAsync(context, icons, Shared);
 
     private static async Task<IResult> SendIconAsync(HttpContext context, LogoIcons icons, PictureBox box)
     {
         var board = context.RequestServices.GetRequiredService<BoardSettingsReader>().Current;
-        var png = board.Look.Logo is { } logo ? await icons.FindAsync(logo, box, context.User, context.RequestAborted) : null;
+        var logo = box == Shared ? board.Look.Logo : board.Look.Icon;
+        var png = logo is not null ? await icons.FindAsync(logo, box, context.User, context.RequestAborted) : null;
         // A node that lacks the logo must not give browsers another icon to keep.
         var version = VersionOf(board);
-        if ((png is not null || !board.HasLogo) && (context.Request.Query["c"].FirstOrDefault() ?? version) == version)
+        if ((png is not null || logo is null) && (context.Request.Query["c"].FirstOrDefault() ?? version) == version)
             context.Response.Headers.CacheControl = CacheControl;
         return Results.Bytes(png ?? Icons.GetOrAdd((box.Height, board.Color), key => Draw(key.Size, key.Color)), "image/png");
     }
@@ -87,9 +89,9 @@ public static class AppEndpoints
                     .Skip(1)
                     .SelectMany(size => Purposes.Select(purpose => (size, purpose)))
                     .Select(i => new Icon(
-                        $"{board.Look.Logo?.SvgIcon ?? AddressOf(board, $"{i.size}")}&purpose={i.purpose}",
+                        $"{board.Look.Icon?.SvgIcon ?? AddressOf(board, $"{i.size}")}&purpose={i.purpose}",
                         $"{i.size}x{i.size}",
-                        board.Look.Logo?.Svg is null ? MediaTypeNames.Image.Png : MediaTypeNames.Image.Svg,
+                        board.Look.Icon?.SvgIcon is null ? MediaTypeNames.Image.Png : MediaTypeNames.Image.Svg,
                         i.purpose
                     )),
             ]

@@ -47,6 +47,9 @@ public sealed class InvitationTable(BoardDatabase database, ChangeFeed feed)
     public async Task<StoredInvitation?> FindAsync(Guid id, CancellationToken cancel) =>
         (await ReadAsync("x.id = @id", new { id = Ids.Bytes(id) }, cancel)).FirstOrDefault();
 
+    public Task<List<StoredInvitation>> FindAsync(IEnumerable<Guid> ids, CancellationToken cancel) =>
+        ReadAsync("x.id IN @ids", new { ids = ids.Select(Ids.Bytes) }, cancel);
+
     public async Task<StoredInvitation?> WithHashAsync(byte[] hash, CancellationToken cancel) =>
         (await ReadAsync("x.code_hash = @hash ORDER BY x.id LIMIT 1", new { hash }, cancel)).FirstOrDefault();
 
@@ -64,6 +67,18 @@ public sealed class InvitationTable(BoardDatabase database, ChangeFeed feed)
                     )
                     .Select(Ids.Of)
                     .ToList(),
+            cancel
+        );
+
+    /// <summary>The accounts that have used these invitations, by invitation.</summary>
+    public Task<ILookup<Guid, Guid>> UsersAsync(IEnumerable<Guid> ids, CancellationToken cancel) =>
+        database.ReadAsync(
+            c =>
+                c.Query<(byte[] Id, byte[] User)>(
+                        $"SELECT u.subject_id, u.author_id FROM {Uses} AND u.subject_id IN @ids",
+                        new { ids = ids.Select(Ids.Bytes) }
+                    )
+                    .ToLookup(use => Ids.Of(use.Id), use => Ids.Of(use.User)),
             cancel
         );
 

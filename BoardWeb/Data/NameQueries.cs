@@ -181,7 +181,10 @@ public static class NameQueries
                     """,
                     new { lengths = keys.Select(key => key.EnumerateRunes().Count()) }
                 )
-                .SelectMany(row => AccountName.SpellingsOf(AccountName.KeyOf(row.Name)), (row, key) => (Account: Ids.Of(row.Account), Key: key))
+                .SelectMany(
+                    row => AccountName.SpellingsOf(AccountName.KeyOf(row.Name)),
+                    (row, key) => (Account: Ids.Of(row.Account), Key: key)
+                )
                 .Where(owner => keys.Contains(owner.Key))
                 .Take(MaxFound);
 

@@ -27,6 +27,7 @@ public sealed record GuardedResult(string? Refusal, SettingsAnswer? Answer = nul
 /// </summary>
 public sealed class GuardedSettings(
     BoardDatabase database,
+    DemoRows demos,
     RingSettingsWatch ring,
     ConsoleClient daemon,
     DecisionWriter decisions,
@@ -40,7 +41,8 @@ public sealed class GuardedSettings(
     /// <summary>Two requests must not spend the same code.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
-    public async Task<bool> NeedsCodeAsync(CancellationToken cancel) => !await database.ReadAsync(OnePerson.HasBoard, cancel);
+    public async Task<bool> NeedsCodeAsync(CancellationToken cancel) =>
+        !await database.ReadAsync(c => OnePerson.HasBoard(c, demos.Find(c)), cancel);
 
     /// <exception cref="RingDaemonException">The daemon did not answer. A change may have been made.</exception>
     public async Task<GuardedResult> RunAsync(ClaimsPrincipal user, GuardedRequest request, CancellationToken cancel)

@@ -108,9 +108,9 @@ public sealed class DecisionWriter(
         var step = changes.Max(c => DecisionKinds.Of(c.Property)?.StepOf(c.Value)) ?? 0;
         if (step > 0 && writes.WhyNotWritable(step) is { } why)
             throw new NodeBusyException(why);
-        // This reason marks a channel that an import has replaced. Typed, it is only a text.
-        if (reason?.TrimEnd() == DecisionProperty.ReplacedByImport)
-            reason = $"{DecisionProperty.ReplacedByImport}.";
+        // These reasons mark a channel that no list shows. Typed, they are only texts.
+        if (reason?.TrimEnd() is DecisionProperty.ReplacedByImport or DemoRows.Removed)
+            reason = $"{reason.TrimEnd()}.";
         changes = [.. await WithRemovalsAsync(changes), .. await EndsOfAccessAsync(changes)];
         var told = await notices.OfAsync(changes, CancellationToken.None);
         var closed = changes.Where(c => c is { Property: DecisionProperty.Handled, Value: DecisionProperty.Yes });

@@ -39,10 +39,18 @@ public sealed class InvitationWriter(
         if (await WhyNotAsync(user, wanted, cancel) is { } refusal)
             return (refusal, null);
         await settings.ReadAsync(cancel); // another node may have revoked all invitations just now
+        var (code, rows) = Prepare(user, wanted);
+        return (await writes.WriteAsync(new(rows) { Everywhere = true }), code);
+    }
+
+    /// <summary>A new code and the rows of its invitation, whose id is that of the first. The caller has checked the request, and has
+    /// read the settings.</summary>
+    public (string Code, Func<Func<Guid>, NewRow[]> Rows) Prepare(ClaimsPrincipal user, InvitationRequest wanted)
+    {
         var (code, hash, sealedCode) = invitations.NewCode();
         var (by, revocation) = (Identity.AccountOf(user)!.Value, settings.Current.Revocation);
         var end = wanted.Days == 0 ? 0 : time.GetUtcNow().AddDays(wanted.Days).ToUnixTimeMilliseconds();
-        return (await writes.WriteAsync(new(Rows) { Everywhere = true }), code);
+        return (code, Rows);
 
         NewRow[] Rows(Func<Guid> next)
         {
@@ -75,7 +83,8 @@ public sealed class InvitationWriter(
         return outcome;
     }
 
-    private async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, InvitationRequest wanted, CancellationToken cancel)
+    /// <summary>The errors of a request, or the question about its group; null if it can be carried out.</summary>
+    public async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, InvitationRequest wanted, CancellationToken cancel)
     {
         if (!user.May(Right.Invite))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);

@@ -4,7 +4,9 @@ namespace Connect.BoardWeb.Pages;
 public enum Confirmation
 {
     BackupBegun,
+    DemoRemoved,
     FileErased,
+    InvitationsQueued,
     InvitationsRevoked,
     MailSent,
     MailServerSet,

@@ -9,6 +9,7 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Publishing;
 
@@ -40,6 +41,33 @@ public sealed class AppearanceEditing(
 
     public Task<Outcome> RemoveLogoAsync(ClaimsPrincipal by, bool dark, CancellationToken cancel) =>
         SaveAsync(by, ChangesOf(StoredLogo.None, dark), cancel);
+
+    public async Task<Outcome> SetIconAsync(ClaimsPrincipal by, IFormFile? file, CancellationToken cancel)
+    {
+        var icon = await logos.StoreAsync(by, file, cancel);
+        var fault = icon.Svg.Length > 0 ? T["Look.IconWithText"] : icon.Fault;
+        return fault is null ? await SaveAsync(by, [Set(AppearanceKinds.Icon, icon.Picture)], cancel) : Refusal.Invalid("icon", fault);
+    }
+
+    public Task<Outcome> RemoveIconAsync(ClaimsPrincipal by, CancellationToken cancel) =>
+        SaveAsync(by, [Set(AppearanceKinds.Icon, "")], cancel);
+
+    /// <param name="typed">Empty for no message.</param>
+    public async Task<Outcome> SetGreetingAsync(ClaimsPrincipal by, string? typed, CancellationToken cancel)
+    {
+        var body = typed?.ReplaceLineEndings("\n").TrimEnd() ?? "";
+        if (AppearanceTexts.Fault(body) is { } fault)
+            return Refusal.Invalid("body", fault);
+        if (UserText.IsInvisible(body))
+            return await SaveAsync(by, [Set(NewcomerKinds.Greeting, "")], cancel);
+        if (writes.WhyNotWritable(NewcomerKinds.Step) is { } why)
+            throw new NodeBusyException(why);
+        var current = (await CurrentAsync(cancel)).Greeting;
+        return await SaveTextAsync(by, body, current, id => [Set(NewcomerKinds.Greeting, DecisionProperty.IdText(id))], cancel);
+    }
+
+    public Task<Outcome> AskForConsentAsync(ClaimsPrincipal by, bool asks, CancellationToken cancel) =>
+        SaveAsync(by, [Set(NewcomerKinds.Terms, asks ? DecisionProperty.Yes : "")], cancel);
 
     public Task<Outcome> ShowNameAsync(ClaimsPrincipal by, bool shown, CancellationToken cancel) =>
         SaveAsync(by, [Set(DecisionProperty.BoardLogoAlone, shown ? "" : DecisionProperty.Yes)], cancel);

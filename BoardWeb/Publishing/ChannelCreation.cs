@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
@@ -17,10 +18,14 @@ public sealed class ChannelCreation(
     WriteBatcher writes,
     BoardSettingsReader settings,
     ChannelAccess access,
+    ChannelReader channels,
     IEnumerable<ChannelKind> kinds,
     WordList words
 )
 {
+    /// <summary>The slugs of removed channels that are being taken. The writer cannot check them, because their old rows stay.</summary>
+    private readonly ConcurrentDictionary<string, bool> _reused = new();
+
     public bool MayCreate(ClaimsPrincipal user) =>
         user.May(Right.CreateChannel)
         || (settings.Current.MembersCreateChannels && Identity.AccountOf(user) is not null && user.WhyBarred(Right.CreateChannel) is null);
@@ -35,7 +40,8 @@ public sealed class ChannelCreation(
         AccessChoice wanted,
         string? kind,
         CancellationToken cancel,
-        string? timeZone = null
+        string? timeZone = null,
+        string? description = null
     )
     {
         if (!MayCreate(user))
@@ -49,6 +55,7 @@ public sealed class ChannelCreation(
         [
             ("slug", PostRules.Slug(slug) ?? await words.NameFaultAsync(user, slug, cancel)),
             ("title", await words.TitleFaultAsync(user, title, cancel)),
+            ("description", PostRules.Description(description) ?? await WordFaultAsync(user, description, cancel)),
             .. faults,
             ("kind", unknown),
             ("timeZone", zoneFault),
@@ -69,7 +76,10 @@ public sealed class ChannelCreation(
         }
         if (zone.Length > 0)
             decisions.Add((DecisionProperty.TimeZone, zone));
-        var result = await writes.WriteAsync(
+        if (description is { Length: > 0 })
+            decisions.Add((DecisionProperty.Description, description));
+        var result = await WriteAsync(
+            slug!,
             new(
                 next =>
                 {
@@ -87,6 +97,29 @@ public sealed class ChannelCreation(
                 Everywhere = extra is not null,
             }
         );
-        return result.Existing is null ? result : new Refusal(StatusCodes.Status409Conflict, [("slug", T["SlugTaken"])]);
+        return result is { Existing: null } ? result : new Refusal(StatusCodes.Status409Conflict, [("slug", T["SlugTaken"])]);
     }
+
+    /// <returns>Null if another request is taking the slug.</returns>
+    private async Task<WriteResult?> WriteAsync(string slug, Write write)
+    {
+        if (!await channels.IsGivenUpAsync(slug, CancellationToken.None))
+            return await writes.WriteAsync(write);
+        if (!_reused.TryAdd(slug, true))
+            return null;
+        try
+        {
+            return await channels.IsGivenUpAsync(slug, CancellationToken.None)
+                ? await writes.WriteAsync(write with { UniqueValue = null })
+                : null;
+        }
+        finally
+        {
+            _reused.TryRemove(slug, out _);
+        }
+    }
+
+    /// <summary>A description cannot be held for review, so every listed word is refused.</summary>
+    private async Task<string?> WordFaultAsync(ClaimsPrincipal user, string? description, CancellationToken cancel) =>
+        !user.May(Right.SkipReview) && await words.InAsync(cancel, description) is [var word, ..] ? T["WordRefused", word.Text] : null;
 }

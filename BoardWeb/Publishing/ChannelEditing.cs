@@ -33,6 +33,7 @@ public sealed class ChannelEditing(
     MoreReaders readers,
     IWriteGate gate,
     DecisionWriter decisions,
+    ModeratorNotices notices,
     ChangeFeed feed
 )
 {
@@ -103,7 +104,10 @@ public sealed class ChannelEditing(
                     Closes = closes && c.Property == DecisionProperty.ChannelAudience,
                 }),
         ];
-        var outcome = await Outcome.OfAsync(allowMoreReaders, () => decisions.SaveAsync(user, reason, changes));
+        var told = notices.AppointedBy(user, channel.Rules, rules, after);
+        var outcome = await Outcome.OfAsync(allowMoreReaders, () =>
+            decisions.SaveAsync(user, reason, changes, next => told.Select(to => ModeratorNotices.Row(next(), channel.Id, to)))
+        );
         // The requests of new moderators do not wait for the feed. The change is saved also if this step fails.
         if (question is not null && outcome.Refusal is null)
             await feed.LatestAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -170,7 +170,7 @@ internal static class UpVerb
             null => "The board has channels or topics of its own, so the demonstration was not added. "
                 + "To see it on a second board: ./connect up --demo --data /tmp/demo --port 8180",
             { Written: 0 } => "The demonstration was already on this board. Nothing was added.",
-            _ => "The people and discussions on the board are invented. Nobody can sign in as one of them.",
+            _ => "The people and discussions on the board are invented. Nobody can sign in as one of them. Remove them at /admin/demo.",
         };
     }
 

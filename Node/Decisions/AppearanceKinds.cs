@@ -9,6 +9,7 @@ public static class AppearanceKinds
         Accent = "board-accent",
         Logo = "board-logo",
         DarkLogo = "board-dark-logo",
+        Icon = "board-icon",
         Svg = "board-svg",
         DarkSvg = "board-dark-svg",
         LogoAlone = "board-logo-alone",
@@ -38,6 +39,7 @@ public static class AppearanceKinds
                 Log = d => d.IsEmpty ? Line.About("Log.LogoRemoved") : Line.About("Log.LogoChanged"),
                 Undo = Undo.Plain,
             },
+            new(Icon, Right.ChangeAppearance, Values.Text) { Log = _ => Line.About("Log.LogoChanged"), Undo = Undo.Plain },
             new(Svg, Right.ChangeAppearance, Values.Text) { Log = _ => Line.About("Log.LogoChanged"), Undo = Undo.Plain },
             new(DarkSvg, Right.ChangeAppearance, Values.Text) { Log = _ => Line.About("Log.LogoChanged"), Undo = Undo.Plain },
             new(LogoAlone, Right.ChangeAppearance, Values.Text)

@@ -20,6 +20,7 @@ public static class DecisionKinds
         .. GroupKinds.All,
         .. EntryKinds.All,
         .. AppearanceKinds.All,
+        .. NewcomerKinds.All,
         .. SettingKinds.All,
         .. ErasureKinds.All,
     ];

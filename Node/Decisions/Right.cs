@@ -91,6 +91,7 @@ public sealed record Right(string Name, Holders Holders)
     public static readonly Right CloseAccount = new("close an account", Administrators | Owner) { InAnyStanding = true };
     public static readonly Right UseInvitation = new("use an invitation", Anybody) { InAnyStanding = true };
     public static readonly Right Invite = new("create or revoke an invitation", Staff);
+    public static readonly Right InviteByMail = new("send invitations by email", Administrators);
     public static readonly Right Admit = new("approve or refuse an applicant", Staff);
     public static readonly Right Ban = new("ban, silence or warn a person", Staff) { FollowsRank = true };
     public static readonly Right GiveRole = new("change a role", Administrators) { FollowsRank = true };

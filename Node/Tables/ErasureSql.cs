@@ -94,6 +94,12 @@ public static class ErasureSql
                 + IsErased(Erasure.Account, "u.author_id")
         );
 
+    public static string IsMailToClosedAccount =>
+        Exists(
+            "decision u FORCE INDEX (by_subject) WHERE u.subject_id = x.invitation_id AND u.property = 'invitation-used' AND "
+                + IsErased(Erasure.Account, "u.author_id")
+        );
+
     public static string IsActOfOldSession =>
         "x.table_name IN ('begun_session', 'ended_session') AND "
         + Exists(

@@ -38,6 +38,7 @@ internal sealed partial class VisibleRows
         ("act", (v, row) => If(v._sight.Moderates, row)),
         ("held_grant", (v, row) => If(v._sight.Administers, row)),
         ("invitation", (v, row) => If(v._sight.Moderates, row)),
+        ("invitation_mail", (v, row) => If(v._sight.Administers, row)),
         ("sign_up_answer", (v, row) => Private(v, row) ?? If(v._sight.Moderates, row)),
         ("attention here_choice draft bookmark account_block", Private),
         ("read_mark", (v, row) => Private(v, row) ?? If(row["account_id"] == $"{IdNotes.Account:N}", row)),

@@ -13,9 +13,14 @@ public static class OnePerson
     /// <summary>The ids of one transaction are closer than this.</summary>
     private static readonly TimeSpan SameWrite = TimeSpan.FromSeconds(1);
 
-    public static bool HasBoard(DbConnection connection)
+    /// <param name="demo">Its people are nobody, and do not count.</param>
+    public static bool HasBoard(DbConnection connection, Demonstration demo)
     {
-        var accounts = connection.Query<byte[]>("SELECT id FROM account LIMIT 3").Select(Ids.Of).ToList();
+        var accounts = connection
+            .Query<byte[]>($"SELECT id FROM account LIMIT {demo.People.Count + 3}")
+            .Select(Ids.Of)
+            .Except(demo.People.Keys)
+            .ToList();
         if (accounts.Count != 2)
             return accounts.Count < 2;
         // Administrators can import such a decision, so only the one that was written with the account counts.

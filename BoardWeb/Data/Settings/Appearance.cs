@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Data.Settings;
 
@@ -14,8 +15,22 @@ public sealed record Appearance(BoardLogo? LightLogo, BoardLogo? DarkLogo, bool 
 
     public static readonly Appearance Default = new(null, null, false, null, null);
 
-    /// <summary>The logo for the light color scheme and for icons.</summary>
+    /// <summary>The logo for the light color scheme.</summary>
     public BoardLogo? Logo => LightLogo ?? DarkLogo;
+
+    /// <inheritdoc cref="BoardLogo.IconOf"/>
+    public BoardLogo? OwnIcon { get; private init; }
+
+    /// <summary>What square icons are made from.</summary>
+    public BoardLogo? Icon => OwnIcon ?? Logo;
+
+    /// <summary>The id of the message for new members in <see cref="AppearanceTexts"/>.</summary>
+    public Guid? Greeting { get; private init; }
+
+    public bool AsksForConsent { get; private init; }
+
+    /// <summary>The page that people are asked to accept; null if there is none. The id of its text is its version.</summary>
+    public FreePage? Terms => AsksForConsent ? PageAt(FreePage.Terms) : null;
 
     public IEnumerable<BoardLogo> Logos => new[] { LightLogo, DarkLogo }.OfType<BoardLogo>();
 
@@ -33,7 +48,12 @@ public sealed record Appearance(BoardLogo? LightLogo, BoardLogo? DarkLogo, bool 
             state.Is(DecisionProperty.BoardLogoAlone),
             BoardColor.OfStored(state.Text(DecisionProperty.BoardAccent)),
             Guid.TryParse(state.Text(DecisionProperty.BoardCss), out var css) ? css : null
-        );
+        )
+        {
+            OwnIcon = BoardLogo.IconOf(state),
+            Greeting = Guid.TryParse(state.Text(NewcomerKinds.Greeting), out var greeting) ? greeting : null,
+            AsksForConsent = state.Is(NewcomerKinds.Terms),
+        };
         if (links.Count + pages.Count == 0)
             return look;
         return look with

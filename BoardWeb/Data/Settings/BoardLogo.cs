@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Data.Settings;
@@ -27,14 +28,21 @@ public sealed record BoardLogo(Guid File, string Address, int Width, int Height,
     /// <summary>The address for pages.</summary>
     public string Source => Svg is { } svg ? $"{SvgFolder}/{svg}.svg" : Address;
 
-    /// <summary>The address of a square icon with the text, which the picture lacks; null if the logo has no text.</summary>
-    public string? SvgIcon => Svg is null ? null : $"{Source}?ground={(IsLight ? DarkGround : "light")}";
+    /// <summary>The address of a square icon with the text, which the picture lacks; null if the logo has no text, or is so wide
+    /// that nobody could read it there.</summary>
+    public string? SvgIcon => Svg is null || Width > 2 * Height ? null : $"{Source}?ground={(IsLight ? DarkGround : "light")}";
 
     public static (string Picture, string Svg) PropertiesOf(bool dark) =>
         dark ? (DecisionProperty.BoardDarkLogo, DecisionProperty.BoardDarkSvg) : (DecisionProperty.BoardLogo, DecisionProperty.BoardSvg);
 
     /// <summary>It names its picture, because an earlier release replaces only that.</summary>
     public static string SvgValue(string svg, Guid picture) => $"{svg} {picture:N}";
+
+    /// <summary>The picture that was uploaded only for icons; null if there is none.</summary>
+    public static BoardLogo? IconOf(SubjectState state) =>
+        state.Text(AppearanceKinds.Icon) is { } address && FileAddress.Of(address) is { } file
+            ? new(file.Id, address, (int)MaxHeight, (int)MaxHeight, IsLight: false, null)
+            : null;
 
     /// <summary>Null if there is no such logo.</summary>
     public static BoardLogo? Of(SubjectState state, bool dark)

@@ -24,7 +24,8 @@ public sealed record FreePage(string Slug, string Title, PageReaders Readers, bo
 
     /// <summary>The slugs of the pages that are offered.</summary>
     public const string Imprint = "imprint",
-        Privacy = "privacy";
+        Privacy = "privacy",
+        Terms = "terms";
 
     public const int MaxTitle = 80;
 

@@ -10,6 +10,7 @@ internal sealed class ClosingFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<AccountClosing>().AddSingleton<ClosedAccounts>().AddSingleton<Remains>().AddProjection<RemainsWatch>();
+        services.AddSingleton<DemoRemoval>();
         services.AddSingleton(new PagePart(PageSlot.OwnData, "/Features/Closing/_CloseRow.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Features/Closing/_CloseOther.cshtml"));
     }

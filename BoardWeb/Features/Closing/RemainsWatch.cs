@@ -20,13 +20,13 @@ public sealed class RemainsWatch(
 {
     private volatile Dictionary<Guid, bool> _closed = [];
 
-    /// <summary>Erases what this account has left. A failure is only logged, because the next look repeats the work.</summary>
-    public async Task EraseAsync(Guid account)
+    /// <summary>Erases what these accounts have left. A failure is only logged, because the next look repeats the work.</summary>
+    public async Task EraseAsync(params Guid[] closed)
     {
         using var acting = Actor.OfJob("closed accounts").Begin();
         try
         {
-            await remains.EraseAsync([account], lifetime.ApplicationStopped);
+            await remains.EraseAsync(closed, lifetime.ApplicationStopped);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {

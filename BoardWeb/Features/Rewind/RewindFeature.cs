@@ -19,7 +19,11 @@ internal sealed class RewindFeature : Feature
         services.AddSingleton<IUndoRule, TextUndoing>().AddSingleton<IUndoRule, WarningUndoing>().AddSingleton<IUndoRule, NoteUndoing>();
         services.AddSingleton<IUndoRule, PlainUndo>().AddSingleton(new UndoWriter(DecisionProperty.Word, UndoWordAsync));
         services.AddSingleton(
-            new Section(SectionGroup.System, 20, RewindModel.Address, () => T["Rewind.Title"]) { Help = "/help/moderation#undoing" }
+            new Section(SectionGroup.System, 20, RewindModel.Address, () => T["Rewind.Title"])
+            {
+                Help = "/help/moderation#undoing",
+                Under = "/moderation/log",
+            }
         );
     }
 

@@ -49,8 +49,8 @@ public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin
     /// <summary>The channel was deleted, so its audience are the moderators. They can restore it.</summary>
     public bool IsDeleted => State.Text(DecisionProperty.Deleted) is not null;
 
-    /// <summary>It was never used, and an import brought a channel with its address. No list shows it.</summary>
-    public bool IsReplaced => IsDeleted && State[DecisionProperty.Deleted]!.Reason == DecisionProperty.ReplacedByImport;
+    /// <summary>It was never used, and went with the demonstration or left its address to an import. No list shows it.</summary>
+    public bool IsReplaced => IsDeleted && State[DecisionProperty.Deleted]!.Reason is DecisionProperty.ReplacedByImport or DemoRows.Removed;
 
     /// <summary>What was decided for this channel itself.</summary>
     public ChannelRules Rules { get; } = ChannelRules.Of(State.All.Select(d => (d.Property, d.Value)));
@@ -156,6 +156,13 @@ public sealed class ChannelReader(
             : await FindAsync(id, viewer, cancel);
     }
 
+    /// <summary>True if channels were created with this slug, and all of them have left it to others.</summary>
+    public Task<bool> IsGivenUpAsync(string slug, CancellationToken cancel) =>
+        database.ReadAsync(
+            c => c.ExecuteScalar<bool>($"SELECT COALESCE(MIN({GaveWay("c")}), 0) FROM channel c WHERE c.slug = @slug", new { slug }),
+            cancel
+        );
+
     /// <summary>The channels of a kind, oldest first. They are as current as in <see cref="FindToWriteAsync"/>.</summary>
     /// <param name="kind">The name of a <see cref="ChannelKind"/>.</param>
     public async Task<List<ChannelView>> OfKindAsync(string kind, Viewer viewer, CancellationToken cancel)
@@ -194,17 +201,17 @@ public sealed class ChannelReader(
             var open = 0;
             var all = Views(c, $"ORDER BY c.id LIMIT {MaxShown}", new { })
                 .ConvertAll(v => v.IsOpenTo(Viewer.Guest) ? v with { DefaultHue = open++ % Avatar.Hues } : v);
-            var below = Sorted(all).ToLookup(v => v.Parent?.Id);
+            var below = Sorted(all.Where(v => !v.IsReplaced)).ToLookup(v => v.Parent?.Id);
             all = all.ConvertAll(v => below.Contains(v.Id) ? v with { AllSubchannels = [.. below[v.Id]] } : v);
             return new(all, [.. Sorted(all.Where(v => !v.IsReplaced))], all.Exists(v => v.Parent is not null));
         }
     }
 
-    /// <summary>An SQL condition: the channel has left its slug to an imported one, for good.</summary>
+    /// <summary>An SQL condition: the channel has left its slug to others, for good.</summary>
     private static string GaveWay(string channel) =>
         $"""
             EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = {channel}.id AND d.property = '{DecisionProperty.Deleted}'
-              AND d.reason = '{DecisionProperty.ReplacedByImport}')
+              AND d.reason IN ('{DecisionProperty.ReplacedByImport}', '{DemoRows.Removed}'))
             """;
 
     private static IOrderedEnumerable<ChannelView> Sorted(IEnumerable<ChannelView> channels) =>

@@ -11,6 +11,7 @@ public static class MailKind
         Staff = "staff",
         Summary = "summary",
         Announcement = "announcement",
+        Invitation = "invitation",
         Answer = "answer";
 
     /// <summary>The board receives these.</summary>
@@ -30,6 +31,7 @@ public static class MailKind
         Staff,
         Summary,
         Announcement,
+        Invitation,
         Answer,
         .. Received,
     ];
@@ -37,7 +39,8 @@ public static class MailKind
     /// <summary>Such an email can tell that somebody wrote in a private place. That includes an automatic or oversized one: it can answer
     /// the email about a private message.</summary>
     public static bool CanBePrivate(string kind, string result) =>
-        kind is not (Link or Alert or Announcement or PublicTopic) && result is not (MailResult.UnknownSender or MailResult.NoSecret);
+        kind is not (Link or Alert or Announcement or Invitation or PublicTopic)
+        && result is not (MailResult.UnknownSender or MailResult.NoSecret);
 }
 
 /// <summary>What became of an email, and why. Each has a text <c>MailResult.VALUE</c>.</summary>

@@ -49,6 +49,16 @@ public sealed class RelayHealth(
         return result is not (null or MailResult.Sent) && MailResult.All.Contains(result) ? result : null;
     }
 
+    /// <summary>A mail server has accepted an email of the board, and the last one did not fail.</summary>
+    public async Task<bool> WorksAsync(CancellationToken cancel) =>
+        settings.Mail.IsSetUp
+        && feed.Has(CoreTables.MailLog)
+        && await database.ReadAsync(
+            c => c.ExecuteScalar<bool>($"SELECT EXISTS (SELECT 1 FROM mail_log WHERE outcome = '{MailResult.Sent}')"),
+            cancel
+        )
+        && await FaultAsync(cancel) is null;
+
     /// <summary>It never fails. Answers about one email or one mailbox change nothing.</summary>
     public async Task NoteAsync(MailOutcome outcome, string result)
     {

@@ -22,6 +22,10 @@ public abstract class EntryPage : BoardPage
 
     public IReadOnlyList<OwnQuestion> Questions => field ??= IsSignUp ? Rules.Questions : [];
 
+    /// <summary>Null if there are none.</summary>
+    public TermsField? TermsToAccept =>
+        IsSignUp ? TermsField.Of(HttpContext.RequestServices.GetRequiredService<BoardSettings>(), Identity.Guest) : null;
+
     /// <summary>False if the rules for new people do not apply to the account.</summary>
     protected virtual bool IsSignUp => true;
 

@@ -18,6 +18,9 @@ public sealed class AppearanceModel(BoardSettingsReader settings, AppearanceEdit
     [BindProperty]
     public IFormFile? Logo { get; set; }
 
+    [BindProperty]
+    public IFormFile? Icon { get; set; }
+
     /// <summary>Whether the form of the request is for the dark logo; null if it is for none.</summary>
     public bool? RefusedLogo { get; private set; }
 
@@ -31,6 +34,9 @@ public sealed class AppearanceModel(BoardSettingsReader settings, AppearanceEdit
 
     public async Task<IActionResult> OnPostRemoveAsync(bool dark, CancellationToken cancel) =>
         Written(Here, await editing.RemoveLogoAsync(User, dark, cancel));
+
+    public async Task<IActionResult> OnPostIconAsync(bool removes, CancellationToken cancel) =>
+        Written(Here, await (removes ? editing.RemoveIconAsync(User, cancel) : editing.SetIconAsync(User, Icon, cancel)));
 
     public async Task<IActionResult> OnPostNameAsync(bool showsName, CancellationToken cancel) =>
         Written(Here, await editing.ShowNameAsync(User, showsName, cancel));

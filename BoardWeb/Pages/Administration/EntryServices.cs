@@ -9,6 +9,7 @@ internal static class EntryServices
 {
     public static void Add(IServiceCollection services)
     {
+        NewcomerServices.Add(services);
         services.AddSingleton<InvitationTable>().AddSingleton<Invitations>().AddSingleton<InvitationUses>();
         services.AddSingleton<InvitationWriter>().AddSingleton<InvitedMembers>();
         services.AddSingleton<InvitationGroups>().AddSingleton<IInvitationGroups>(p => p.GetRequiredService<InvitationGroups>());

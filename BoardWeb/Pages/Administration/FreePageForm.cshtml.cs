@@ -17,6 +17,7 @@ public sealed class FreePageFormModel(AppearanceEditing editing, AppearanceTexts
         [
             (FreePage.Imprint, T["FreePage.Imprint"], T["FreePage.ImprintHint"]),
             (FreePage.Privacy, T["FreePage.Privacy"], T["FreePage.PrivacyHint"]),
+            (FreePage.Terms, T["Terms.Title"], T["Terms.Unwritten"]),
         ];
 
     /// <summary>The slug of the page that the form changes; null for a new page.</summary>

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Integrations.Inviting;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages.Frame;
 using Microsoft.AspNetCore.Mvc;
@@ -21,6 +22,7 @@ public sealed class InvitationsModel(
     Invitations invitations,
     InvitationTable table,
     InvitationWriter writer,
+    MailedInvitations mailed,
     InvitationGroups allowed,
     GroupDirectory groups,
     BoardSettingsReader settings,
@@ -40,6 +42,9 @@ public sealed class InvitationsModel(
     private readonly Dictionary<Guid, string> _names = [];
 
     public List<ListedInvitation> Listed { get; } = [];
+
+    /// <summary>Only those that the user has sent, because the list would tell others which address a member has.</summary>
+    public IReadOnlyList<InvitationMail> Mails { get; private set; } = [];
 
     /// <summary>The groups that a new link can have.</summary>
     public IReadOnlyList<Group> Groups { get; private set; } = [];
@@ -66,6 +71,16 @@ public sealed class InvitationsModel(
     [BindProperty]
     public Guid? Group { get; set; }
 
+    public static string LifetimeOf(int days) => days == 0 ? T["Invitations.NoEnd"] : T.Count("Invitations.For", days);
+
+    public static string StateOf(InvitationMail mail) =>
+        mail switch
+        {
+            { State: InvitationMail.Due } => T["InviteList.Due"],
+            { State: InvitationMail.Dropped } => T["InviteList.Dropped"],
+            _ => mail.WasSent ? T["InviteList.Sent"] : T["InviteList.Refused"],
+        };
+
     public string NameOf(Guid account) => AccountName.DisplayName(_names.GetValueOrDefault(account), account);
 
     public async Task OnGetAsync(CancellationToken cancel)
@@ -83,6 +98,7 @@ public sealed class InvitationsModel(
         foreach (var some in people.Chunk(MaxNamed))
         foreach (var (account, name) in await database.ReadAsync(c => NameQueries.Of(c, [.. some]), cancel))
             _names[account] = name;
+        Mails = await mailed.OfAsync(page.Where(stored => stored.Creator == Me).Select(stored => stored.Id), cancel);
         Next = page.Count > PageSize ? page[PageSize - 1].Id : null;
         Groups = await allowed.OfAsync(User, cancel);
     }

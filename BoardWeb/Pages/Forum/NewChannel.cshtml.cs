@@ -12,6 +12,9 @@ public sealed class NewChannelModel(ChannelCreation creation, ChannelReader chan
     [BindProperty]
     public string? Slug { get; set; }
 
+    [BindProperty]
+    public string? Description { get; set; }
+
     /// <summary>The name of a <c>ChannelKind</c>; empty for only topics.</summary>
     [BindProperty]
     public string? Kind { get; set; }
@@ -28,8 +31,12 @@ public sealed class NewChannelModel(ChannelCreation creation, ChannelReader chan
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
         await LoadParentsAsync(null, cancel);
-        if (string.IsNullOrWhiteSpace(Slug))
-            Slug = TitleSlug.Of(Title ?? "");
-        return Written($"/c/{Slug}", await creation.CreateAsync(User, Slug, Title, Entered(), Kind, cancel, TimeZone));
+        var slug = string.IsNullOrWhiteSpace(Slug) ? await SlugOfAsync(Title ?? "", cancel) : Slug;
+        return Written($"/c/{slug}", await creation.CreateAsync(User, slug, Title, Entered(), Kind, cancel, TimeZone, Description?.Trim()));
     }
+
+    private async Task<string> SlugOfAsync(string title, CancellationToken cancel) =>
+        await Channels.FindAsync(TitleSlug.Of(title), User, cancel) is { } other && other.Title != title
+            ? TitleSlug.Marked(title)
+            : TitleSlug.Of(title);
 }

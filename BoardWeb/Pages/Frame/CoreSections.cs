@@ -29,28 +29,42 @@ internal static class CoreSections
             IsFor = user => user.May(Right.Invite),
             Help = "/help/members#invitations",
         },
-        new(SectionGroup.People, 35, "/admin/announcements", () => T["Announce.Title"]) { Help = "/help/setup#announcements" },
+        new(SectionGroup.People, 35, "/admin/announcements", () => T["Announce.Title"])
+        {
+            Help = "/help/setup#announcements",
+            Under = "/admin/members",
+        },
         new(SectionGroup.People, 40, "/admin/sign-up", () => T["Section.SignUp"]) { Help = "/help/sign-up" },
-        new(SectionGroup.People, 50, "/admin/sign-in", () => T["Section.SignIn"]),
+        new(SectionGroup.People, 50, "/admin/sign-in", () => T["Section.SignIn"]) { Under = "/admin/sign-up" },
+        new(SectionGroup.People, 60, "/admin/newcomers", () => T["Newcomers.Title"])
+        {
+            Help = "/help/setup#newcomers",
+            Under = "/admin/sign-up",
+        },
         new(SectionGroup.Content, 10, "/admin/channels", () => T["Channels"])
         {
             IsFor = user => user.May(Right.ReadChannelRules),
-            Also = ["/new-channel"],
+            Also = ["/new-channel", "/c/{slug}/settings", "/c/{slug}/color"],
             Help = "/help/channels",
         },
         new(SectionGroup.Content, 20, "/moderation/select", () => T["Selection.Topics"])
         {
             IsFor = user => user.May(Right.SelectAcrossBoard),
+            Under = "/moderation",
         },
-        new(SectionGroup.Content, 30, "/moderation/words", () => T["WordList"]) { IsFor = user => user.May(Right.ListWords) },
+        new(SectionGroup.Content, 30, "/moderation/words", () => T["WordList"])
+        {
+            IsFor = user => user.May(Right.ListWords),
+            Under = "/moderation",
+        },
         new(SectionGroup.Content, 40, "/admin/pages", () => T["Pages"]) { Help = "/help/setup#pages" },
         new(SectionGroup.Content, 50, "/admin/files", () => T["Space.Title"]) { Help = "/help/setup#files" },
         new(SectionGroup.Board, 10, "/settings", () => T["BoardSettings"]) { Help = "/help/setup" },
         new(SectionGroup.Board, 20, "/admin/appearance", () => T["Section.Appearance"]) { Help = "/help/setup#appearance" },
         new(SectionGroup.Board, 30, "/admin/languages", () => T["Section.Languages"]) { Help = "/help/setup#languages" },
         new(SectionGroup.Board, 40, "/admin/mail", () => T["Mail"]) { Help = "/help/setup#email" },
-        new(SectionGroup.Board, 45, "/admin/inbox", () => T["Inbox.Title"]) { Help = "/help/setup#inbox" },
-        new(SectionGroup.Board, 50, "/hooks", () => T["Webhooks"]),
+        new(SectionGroup.Board, 45, "/admin/inbox", () => T["Inbox.Title"]) { Help = "/help/setup#inbox", Under = "/admin/mail" },
+        new(SectionGroup.Board, 50, "/hooks", () => T["Webhooks"]) { Under = "/settings" },
         new(SectionGroup.System, 10, "/moderation/log", () => T["Log"])
         {
             IsFor = user => user.May(Right.ReadLog),
@@ -59,10 +73,11 @@ internal static class CoreSections
         new(SectionGroup.System, 25, "/admin/held-grants", () => T["Held.Title"])
         {
             Help = "/help/moderation#held-access",
+            Under = "/moderation/log",
             Count = c => Task.FromResult(c.RequestServices.GetRequiredService<WaitingGrants>().Count?.All),
         },
         new(SectionGroup.System, 28, "/admin/backups", () => T["Backups.Title"]) { Help = "/help/setup#backups" },
-        new(SectionGroup.System, 30, "/ops", () => T["OpsTitle"]) { LeadsAway = true },
+        new(SectionGroup.System, 30, "/ops", () => T["Section.Servers"]) { LeadsAway = true },
     ];
 
     public static void AddCoreSections(this IServiceCollection services)

@@ -23,7 +23,10 @@ public sealed record Section(SectionGroup Group, int Place, string Address, Func
     public Func<ClaimsPrincipal, bool> IsFor { get; init; } =
         Group == SectionGroup.Account ? user => Identity.AccountOf(user) is not null : user => user.May(Right.ChangeSettings);
 
-    /// <summary>Further addresses that belong to it.</summary>
+    /// <summary>The address of the entry whose tab it is; null for an entry of the menu. Users without that entry get it as one.</summary>
+    public string? Under { get; init; }
+
+    /// <summary>Further addresses that belong to it, or whole routes like <c>/c/{slug}/settings</c>.</summary>
     public IReadOnlyList<string> Also { get; init; } = [];
 
     /// <summary>The address of the help that its pages link to; null for none.</summary>

@@ -11,10 +11,25 @@ namespace Connect.BoardWeb.Pages.Ops;
 public sealed record RingState(RingReport Report, IReadOnlyList<NodeFigures> Figures, DateTimeOffset Now)
 {
     /// <summary>What the state means for users.</summary>
-    public string Summary => Report.Healthy ? T["OpsHealthy"] : $"{Effect} {T.Count("OpsProblems", Report.Problems.Count)}";
+    public string Summary =>
+        (Report.Healthy, IsOneServer) switch
+        {
+            (true, true) => T["OpsCanPost"],
+            (true, false) => T["OpsHealthy"],
+            _ => $"{Effect} {T.Count("OpsProblems", Report.Problems.Count)}",
+        };
+
+    /// <summary>The board works, and has no other member.</summary>
+    public bool IsOneServer => Report.Healthy && Report.Nodes.Count(node => node.State != NodeState.Left) == 1;
 
     /// <summary>Whether the posts of every node reach all others.</summary>
-    public string Shape => Report.Ring.Closed ? T["OpsRingClosed"] : T["OpsRingOpen"];
+    public string Shape =>
+        Report.Ring.Closed switch
+        {
+            true when IsOneServer => T.Count("Overview.Servers", 1),
+            true => T["OpsRingClosed"],
+            false => T["OpsRingOpen"],
+        };
 
     private string Effect => CanPost ? T["OpsCanPost"] : T["OpsCannotPost"];
 
@@ -22,6 +37,9 @@ public sealed record RingState(RingReport Report, IReadOnlyList<NodeFigures> Fig
 
     /// <summary>The nodes are in several zones, so lists and the drawing name them.</summary>
     public bool HasZones => Report.ByZone().Count > 1;
+
+    /// <summary>The warning only says that there is one server, which is its owner's choice.</summary>
+    public static bool IsAboutOneServer(RingProblem warning) => warning.Problem == ProblemKind.NoSecondCopy.Name;
 
     /// <summary>The zone of a node, or a word for none.</summary>
     public static string ZoneOf(NodeStatus node) => ZoneName.Of(node.Zone) is null ? T["OpsNoZone"] : node.Zone!;

@@ -38,7 +38,8 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
     private const string IsBoardPlace = $"""
         (d.subject_id = @owner AND d.property = '{DecisionProperty.Avatar}'
           OR d.subject_id = @board AND d.property IN ('{DecisionProperty.BoardLogo}', '{DecisionProperty.BoardWelcome}',
-            '{DecisionProperty.BoardDarkLogo}', '{DecisionProperty.BoardSvg}', '{DecisionProperty.BoardDarkSvg}'))
+            '{DecisionProperty.BoardDarkLogo}', '{DecisionProperty.BoardSvg}', '{DecisionProperty.BoardDarkSvg}',
+            '{Node.Decisions.AppearanceKinds.Icon}'))
         """;
 
     private static readonly string IsOfBoard = $"""

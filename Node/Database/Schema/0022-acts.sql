@@ -76,6 +76,19 @@ CREATE TABLE IF NOT EXISTS event_answer (       -- of each post and person the l
   KEY by_origin (node, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
+CREATE TABLE IF NOT EXISTS invitation_mail (    -- one row asks for the email of an invitation, and a second says what became of it
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  invitation_id BINARY(16) NOT NULL,
+  address VARCHAR(254) NOT NULL,                -- in lower case; empty in the second row
+  language VARCHAR(40) NOT NULL,
+  state VARCHAR(10) NOT NULL,                   -- due; then sent, refused, unknown or dropped
+  KEY by_invitation (invitation_id, id),
+  KEY by_address (address, id),
+  KEY by_state (state, id),
+  KEY by_origin (node, id)                      -- for the change feed
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
 CREATE TABLE IF NOT EXISTS held_grant (         -- of each act the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,

@@ -61,6 +61,7 @@ internal sealed partial class Rights(Step step)
             ),
             "person_note" => Me.IsStaff && row["account_id"] != Me.Account,
             "invitation" => Me.IsStaff && (row["group_id"] == "" || Me.AddsToGroup(row["group_id"])),
+            "invitation_mail" => Me.Administers,
             "group_member" => ChangesMembership(row),
             "channel" => Me.IsStaff || (Me.Writes && State.Has(BoardState.Board, "board-channels")),
             "topic" when row["channel_id"] == Sight.Conversations => Me.Writes && Me.HasConversations,
