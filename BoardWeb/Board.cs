@@ -17,6 +17,7 @@ using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Moderation.Holds;
+using Connect.BoardWeb.Moderation.Providers;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Pages.Administration;
@@ -105,6 +106,9 @@ public static class Board
         services.AddIdentity();
         services.AddSingleton<PasswordConfirmation>();
         SignInProviders.Add(services);
+        services.AddSingleton<ProviderPeople>().AddSingleton<ProviderSignIns>().AddSingleton<FirstLink>();
+        services.AddSingleton<OpenChecks>().AddSingleton<SuspensionMails>();
+        services.AddJobs<ProviderWatch>().AddSingleton(ProviderWatch.Warning).AddSingleton<IOpenWork, MissingProviders>();
         services.AddCore();
         GrantReview.Add(services);
         LateOriginalWatch.Add(services);

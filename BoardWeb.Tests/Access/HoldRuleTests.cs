@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Moderation.Holds;
+using Connect.BoardWeb.Moderation.Providers;
 using Connect.Node.Decisions;
 using Xunit;
 
@@ -8,6 +9,22 @@ namespace Connect.BoardWeb.Tests.Access;
 
 public sealed class HoldRuleTests
 {
+    [Fact]
+    public void A_suspension_holds_what_the_person_has_granted_on_the_other_side()
+    {
+        var (account, other) = (Guid.CreateVersion7(), Guid.CreateVersion7());
+        var end = new Act(ProviderSignIns.Suspension(Guid.CreateVersion7(), account, isSuspended: true)) { Subject = account };
+        var grant = new Act(new NewDecision(Guid.CreateVersion7(), other, AccountKinds.Banned, "", account, ""))
+        {
+            Origin = 2,
+            Turn = 1,
+            Account = account,
+            Role = "administrator",
+        };
+
+        Assert.True(HoldRule.Ends(end with { Origin = 1, Turn = 1 }, grant, hasLostChannel: false));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

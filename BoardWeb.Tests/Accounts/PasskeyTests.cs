@@ -77,6 +77,19 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
         await Assertions.Expect(page.Locator(".me")).ToHaveTextAsync(name);
     }
 
+    [Fact]
+    public async Task A_passkey_does_not_sign_in_while_the_board_requires_a_provider()
+    {
+        await using var stage = new OrganizationStage();
+        await stage.InitializeAsync();
+        var url = LocalhostUrl(stage.Ring.A);
+        var (page, _, _) = await OpenAsync([], url);
+        await AddAsync(page, url);
+        await stage.RequireAsync();
+        var (state, answer) = await CatchAsync(page, url);
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(url, state, answer, expected: null));
+    }
+
     private static async Task SignOutAsync(IPage page)
     {
         await page.Locator(".menu summary").ClickAsync();

@@ -259,6 +259,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             "/people",
             "/settings",
             "/admin/sign-up",
+            "/admin/sign-in/people",
             "/admin/invitations",
             "/invite/unknown",
             $"/p/{post}/erase",

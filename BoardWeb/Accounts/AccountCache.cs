@@ -44,6 +44,20 @@ public sealed class AccountCache(AccountReader accounts, ChangeFeed feed, TimePr
         }
     }
 
+    /// <summary>The account with all rows that the server has now; the given one if the server does not answer.</summary>
+    public async Task<AccountView> ReadAgainAsync(AccountView account, CancellationToken cancel)
+    {
+        try
+        {
+            await feed.LatestAsync(cancel);
+            return await FindAsync(account.Id, cancel) ?? account;
+        }
+        catch (DatabaseUnavailableException)
+        {
+            return account;
+        }
+    }
+
     /// <summary>Whether what an account handed out at this id still works: it <see cref="Standings.Backs"/> it, and has not lost its own
     /// access of that time. True for an account that has not arrived.</summary>
     /// <param name="program">As in <see cref="Standings.Backs"/>.</param>

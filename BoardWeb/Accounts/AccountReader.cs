@@ -1,12 +1,15 @@
 using System.Data.Common;
 using System.Globalization;
 using System.Text.Json;
+using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Mail;
 using Connect.Node.Settings;
 using Connect.Node.Tables;
@@ -54,6 +57,12 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     /// <summary>Until when a moderator took away the right to write; null if none did.</summary>
     public DateTimeOffset? ReadOnlyUntil => EndOf(DecisionProperty.ReadOnly);
 
+    public ProviderLink Link { get; init; }
+
+    /// <summary>The board requires a provider, and none confirms this person. Their sessions and tokens do not work.</summary>
+    public bool IsSuspended =>
+        Link == ProviderLink.Missing || (Link == ProviderLink.Present && State.Text(ProviderKinds.Suspended) is not null);
+
     /// <summary>All decisions on the role of a reader, oldest first; empty for other roles.</summary>
     public IReadOnlyList<Decision> RoleHistory { get; init; } = [];
 
@@ -91,6 +100,7 @@ public sealed class AccountReader(
     MergedAccounts merged,
     ChangeFeed feed,
     RowDates dates,
+    BoardSettingsReader settings,
     TimeProvider time
 )
 {
@@ -99,6 +109,15 @@ public sealed class AccountReader(
 
     /// <summary>The maximum number of accounts with one address that can sign in with it, or get a link. A family can share one.</summary>
     private const int MaxWithAddress = 5;
+
+    private static readonly Table[] TablesOfAccounts =
+    [
+        CoreTables.Decision,
+        CoreTables.LoginKey,
+        CoreTables.EndedSession,
+        CoreTables.Passkey,
+        CoreTables.ExternalLogin,
+    ];
 
     /// <summary>With the sign-in methods, because they decide the <see cref="Delegation"/>.</summary>
     private static readonly Table[] TablesOfTokens =
@@ -236,7 +255,7 @@ public sealed class AccountReader(
     /// <summary>When the rows of an account last changed.</summary>
     internal long VersionOf(AccountView account) =>
         Math.Max(
-            feed.Versions.Of(account.Id, CoreTables.Decision, CoreTables.LoginKey, CoreTables.EndedSession),
+            Math.Max(feed.Versions.Of(account.Id, TablesOfAccounts), feed.Versions.Of(BoardSettings.Subject, CoreTables.Decision)),
             account.State[DecisionProperty.Name] is null
                 ? feed.Versions.Of(account.NameKey, CoreTables.Account)
                 : feed.Versions.Of(CoreTables.Account)
@@ -361,9 +380,13 @@ public sealed class AccountReader(
                 )
             )
             .ToList();
-        var states = decisions.Of(connection, [.. rows.Select(r => r.Id)]);
+        // A new rule must also apply while the feed is stuck.
+        Guid[] board = feed.IsRecent || rows.Count == 0 ? [] : [BoardSettings.Subject];
+        var states = decisions.Of(connection, [.. rows.Select(r => r.Id), .. board]);
         var readers = states.Where(s => s.Value.Text(DecisionProperty.Role) == Roles.Reader).Select(s => s.Key).ToList();
         var roles = (readers.Count == 0 ? [] : decisions.History(connection, readers, DecisionProperty.Role)).ToLookup(d => d.Subject);
+        var rules = states.TryGetValue(BoardSettings.Subject, out var stored) ? ProviderRules.Of(stored) : settings.Current.Providers;
+        var links = rules.IsOn && rows.Count > 0 ? ProviderLinks.Of(connection, rows.Select(r => r.Id), rules.Required) : null;
         return
         [
             .. rows.Select(r => new AccountView(r.Id, r.Name, r.Hash, states.GetValueOrDefault(r.Id, SubjectState.Empty))
@@ -371,6 +394,7 @@ public sealed class AccountReader(
                 EndedSessions = r.Ended is null ? [] : JsonSerializer.Deserialize<long[]>(r.Ended)!,
                 CreatedAt = Uuid7.TimeOf(dates.Of(r.Id)),
                 FirstName = r.First,
+                Link = links?.GetValueOrDefault(r.Id) ?? ProviderLink.NotNeeded,
                 MergedInto = merged.Into(r.Id),
                 NameKey = r.NameKey,
                 RoleHistory = [.. roles[r.Id]],

@@ -33,7 +33,7 @@ public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes
     /// <summary>The ids of the token and of all accounts on which it depends, also of those that have not arrived.</summary>
     internal IReadOnlyList<Guid> Subjects { get; init; } = [];
 
-    public bool IsValidAt(DateTimeOffset now) => !(Scopes?.ExpiresAt <= now) && !IsCutOffAt(now);
+    public bool IsValidAt(DateTimeOffset now) => !(Scopes?.ExpiresAt <= now) && !IsCutOffAt(now) && !Account.IsSuspended;
 
     /// <summary>It has stopped with an administrator through whom it came. Acting for a person always needs that role.</summary>
     public bool IsCutOffAt(DateTimeOffset now) =>

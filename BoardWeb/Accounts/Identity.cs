@@ -312,6 +312,8 @@ public static class Identity
                 return AuthenticateResult.Success(new(await moderators.AddToAsync(Of(owner, now), Context.RequestAborted), Bearer));
             if (owner?.IsCutOffAt(now) == true)
                 Context.Items[ErrorResponses.ReasonKey] = "This token came through an administrator who is banned, demoted or has left.";
+            else if (owner is { Account.IsSuspended: true })
+                Context.Items[ErrorResponses.ReasonKey] = T["Ours.Suspended"];
             return AuthenticateResult.Fail("This token is not valid.");
         }
 

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Security.Claims;
+using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
@@ -124,6 +125,9 @@ public sealed class Sessions(
         try
         {
             account = await accounts.FindAsync(id, context.HttpContext.RequestAborted);
+            // The person may just have signed in through another node.
+            if (account is { IsSuspended: true } or { Link: ProviderLink.Program })
+                account = await accounts.ReadAgainAsync(account, context.HttpContext.RequestAborted);
         }
         catch (DatabaseUnavailableException)
         {
@@ -220,6 +224,8 @@ public sealed class Sessions(
     private static bool HasEnded(ClaimsPrincipal user, AccountView account) =>
         Identity.BeganAt(user) is not { } began
         || account.IsClosed
+        || account.IsSuspended
+        || account.Link == ProviderLink.Program
         || began <= account.SignedOutAt
         || account.EndedSessions.Contains(began.ToUnixTimeMilliseconds());
 }

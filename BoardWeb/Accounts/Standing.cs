@@ -30,6 +30,9 @@ public enum Standing
 
     /// <summary>Its posts belong to another account. It reads what guests read and its own conversations, and cannot write.</summary>
     Merged,
+
+    /// <summary>A member whom no required provider confirms. Reads as little as <see cref="Refused"/>, and has no session.</summary>
+    Suspended,
 }
 
 /// <summary>Decides the standing of a person, and what follows from it. It must be the only type that does.</summary>
@@ -49,6 +52,8 @@ public static class Standings
             return Standing.Merged;
         if (IsApplication(account.State[DecisionProperty.Role]))
             return Standing.Applicant;
+        if (account.IsSuspended)
+            return Standing.Suspended;
         if (account.Role == Roles.Reader || account.ReadOnlyUntil > now)
             return Standing.ReadOnly;
         return isNew ? Standing.Newcomer : Standing.Member;
@@ -64,7 +69,10 @@ public static class Standings
     public static bool IsMember(this Standing standing) => standing is Standing.Newcomer or Standing.Member or Standing.ReadOnly;
 
     /// <summary>The person reads no more than guests do, except their own data.</summary>
-    public static bool IsExcluded(this Standing standing) => standing is Standing.Refused or Standing.Banned or Standing.Closed;
+    public static bool IsExcluded(this Standing standing) => standing is Standing.Suspended || standing.IsExpelled();
+
+    /// <summary>The person is excluded, and no sign-in ends that.</summary>
+    public static bool IsExpelled(this Standing standing) => standing is Standing.Refused or Standing.Banned or Standing.Closed;
 
     /// <summary>The board offers the person's name to others. This uses only what profiles show, so it treats all readers as
     /// applicants.</summary>
@@ -86,7 +94,7 @@ public static class Standings
     /// member.</summary>
     /// <param name="program">The role of the program that they have set up; null for other access.</param>
     public static bool Backs(AccountView giver, string? program, DateTimeOffset now) =>
-        !Of(giver, now).IsExcluded()
+        !Of(giver, now).IsExpelled()
         && (
             program is Roles.Reader or Roles.Member || giver.Role == Roles.Administrator || giver.State[AccountProperty.AccessEnded] is null
         );
@@ -106,6 +114,7 @@ public static class Standings
             ],
             Standing.Banned => T["Banned", Times.Format(account.BannedUntil!.Value)],
             Standing.Closed => T["Closing.IsClosed"],
+            Standing.Suspended => T["Ours.Suspended"],
             Standing.Merged => T["MergedAccountReads", account.MergedInto!.Name],
             Standing.Refused => WithReason(T["NotApproved"], RefusalOf(account)),
             Standing.Applicant when AwaitsAddress(account) => T["Entry.WaitsForAddress"],

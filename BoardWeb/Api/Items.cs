@@ -264,8 +264,8 @@ public sealed record AccountItem(
     string? BanReason
 )
 {
-    /// <summary><c>applicant</c>, <c>refused</c>, <c>newcomer</c>, <c>member</c>, <c>read-only</c>, <c>banned</c>, <c>merged</c> or
-    /// <c>closed</c>. Null except for the account itself and moderators.</summary>
+    /// <summary><c>applicant</c>, <c>refused</c>, <c>newcomer</c>, <c>member</c>, <c>read-only</c>, <c>banned</c>, <c>merged</c>,
+    /// <c>suspended</c> or <c>closed</c>. Null except for the account itself and moderators.</summary>
     public string? Standing { get; init; }
 
     /// <summary>Why the account cannot write; null if it can, or if the standing is null.</summary>

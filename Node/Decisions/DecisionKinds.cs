@@ -9,6 +9,7 @@ public static class DecisionKinds
     [
         .. AccountKinds.All,
         .. CredentialKinds.All,
+        .. ProviderKinds.All,
         .. ProfileKinds.All,
         .. StaffKinds.All,
         .. ChannelKinds.All,

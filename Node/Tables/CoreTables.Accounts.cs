@@ -83,6 +83,30 @@ public static partial class CoreTables
         Grants = "x.linked",
     };
 
+    public static readonly Table ProviderCheck = new()
+    {
+        Name = "provider_check",
+        Step = ProviderKinds.Step,
+        Columns =
+        [
+            Id("account_id"),
+            Text("rule_key", 16).Code(),
+            Number("confirmed_at", long.MaxValue),
+            Number("ends_at", long.MaxValue),
+            Flag("mailed"),
+            Text("groups_of", 32).Code(),
+        ],
+        Key = ["account_id", "groups_of"],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+        // It says what happened at a time. Only a decision ends a suspension.
+        Grants = Table.Never,
+    };
+
     public static readonly Table Passkey = new()
     {
         Name = "passkey",

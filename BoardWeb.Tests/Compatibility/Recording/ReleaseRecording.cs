@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Moderation.Providers;
 using Connect.BoardWeb.Tests.Api;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Backup;
@@ -65,6 +67,8 @@ public sealed class ReleaseRecording(MariaDbStage stage, MySqlStage mysql)
         await SampleApplications.AddAsync(recorder, member);
         await SampleForum.AddAsync(recorder);
         await SampleOwner.AddAsync(recorder);
+        // A required provider would end the sample's passwords. This row is left on a board that has had one.
+        await stage.A.Service<WriteBatcher>().WriteAsync(new(next => [new ProviderCheck(member.Id).ToRow(next())]));
         await SampleFiles.AddAsync(recorder, bucket);
         await DoDaemonsWorkAsync();
         return await recorder.WithAnswersAsync(new(stage.Token, member.Name, secondFactor, conversation, privateTopic, [], []));

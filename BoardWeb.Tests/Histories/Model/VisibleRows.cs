@@ -32,6 +32,7 @@ internal sealed partial class VisibleRows
         ("content_place removed_object", (_, row) => row),
         ("board_text", (_, row) => row),
         ("language_choice", Private),
+        ("provider_check", (v, row) => Private(v, row) ?? If(v._sight.Administers, row)),
         ("used_code wrong_password", (_, _) => null),
         ("login_key api_token external_login passkey passkey_use second_factor begun_session ended_session", Private),
         ("blocked_identity", (_, _) => null),

@@ -75,7 +75,12 @@ public sealed class CallbackStage : IAsyncLifetime
     {
         var name = $"Ann {PageTests.Unique()}";
         using (await Ring.MemberAsync(name)) { }
-        var account = (await Ring.A.Service<AccountReader>().NamedAsync(name, default))[0];
+        return await ReachAsync((await Ring.A.Service<AccountReader>().NamedAsync(name, default))[0], address);
+    }
+
+    /// <summary>Gives an account a token, an address and a device.</summary>
+    public async Task<Called> ReachAsync(AccountView account, string? address = null)
+    {
         var token = await Ring.A.OwnTokenAsync(account, unlimited: true);
         var person = new Called(account, token, address ?? $"{account.Id:N}@reader.example", Push.Subscribe());
         await Ring.A.Service<MailAddresses>().GiveAsync(account.Id, person.Address);

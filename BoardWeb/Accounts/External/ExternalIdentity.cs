@@ -1,7 +1,9 @@
 using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using Connect.BoardWeb.Data;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Accounts.External;
 
@@ -16,7 +18,14 @@ public sealed record ExternalIdentity(string Provider, byte[] SubjectHash, strin
 {
     private const string ProviderClaim = "connect-provider",
         SubjectClaim = "connect-subject",
-        NameClaim = "connect-name";
+        NameClaim = "connect-name",
+        ResultsClaim = "connect-results";
+
+    /// <summary>Whether the person meets each rule of the provider, by <see cref="ClaimRule.Key"/>.</summary>
+    public IReadOnlyDictionary<string, bool> Results { get; init; } = new Dictionary<string, bool>();
+
+    /// <summary>Null if the rule is for another provider, or newer than this sign-in.</summary>
+    public bool? Meets(ClaimRule rule) => Results.TryGetValue(rule.Key, out var isMet) ? isMet : null;
 
     /// <param name="names">The names at the site, the preferred one first.</param>
     public static ExternalIdentity Of(string provider, string issuer, string subject, params IEnumerable<string?> names) =>
@@ -30,7 +39,12 @@ public sealed record ExternalIdentity(string Provider, byte[] SubjectHash, strin
     public ClaimsPrincipal ToPrincipal() =>
         new(
             new ClaimsIdentity(
-                [new(ProviderClaim, Provider), new(SubjectClaim, Convert.ToHexString(SubjectHash)), new(NameClaim, ProposedName)],
+                [
+                    new(ProviderClaim, Provider),
+                    new(SubjectClaim, Convert.ToHexString(SubjectHash)),
+                    new(NameClaim, ProposedName),
+                    new(ResultsClaim, JsonSerializer.Serialize(Results)),
+                ],
                 SignInProviders.Scheme
             )
         );
@@ -38,6 +52,9 @@ public sealed record ExternalIdentity(string Provider, byte[] SubjectHash, strin
     public static ExternalIdentity? From(ClaimsPrincipal? principal) =>
         principal?.FindFirstValue(ProviderClaim) is { } provider && principal.FindFirstValue(SubjectClaim) is { } subject
             ? new(provider, Convert.FromHexString(subject), principal.FindFirstValue(NameClaim) ?? "")
+            {
+                Results = JsonSerializer.Deserialize<Dictionary<string, bool>>(principal.FindFirstValue(ResultsClaim) ?? "{}")!,
+            }
             : null;
 
     /// <summary>

@@ -26,7 +26,7 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
     /// <summary>The maximum number of links of an account.</summary>
     public const int MaxLinked = 20;
 
-    private static readonly string IsLinked = $"l.linked AND {new RowOrder(CoreTables.ExternalLogin, "account_id").IsLatest("l")}";
+    internal static readonly string IsLinked = $"l.linked AND {new RowOrder(CoreTables.ExternalLogin, "account_id").IsLatest("l")}";
 
     /// <summary>The account that is linked to a login; null if there is none.</summary>
     public Task<Guid?> OwnerAsync(byte[] subjectHash, CancellationToken cancel) =>
@@ -82,8 +82,14 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
             [new NewExternalLogin(next(), account, who.Provider, who.SubjectHash, Linked: true), .. more(next, account)]
         );
 
+    /// <summary>If a provider has rules, the link can decide whether the next node accepts the session.</summary>
     public Task<WriteResult> LinkAsync(Guid account, ExternalIdentity who) =>
-        writes.WriteAsync(new(next => [new NewExternalLogin(next(), account, who.Provider, who.SubjectHash, Linked: true)]));
+        writes.WriteAsync(
+            new(next => [new NewExternalLogin(next(), account, who.Provider, who.SubjectHash, Linked: true)])
+            {
+                Everywhere = who.Results.Count > 0,
+            }
+        );
 
     /// <summary>All links of these logins, the earliest first.</summary>
     private static List<(Guid Id, Guid Account, string Provider, byte[] SubjectHash, string Name)> Linked(

@@ -1,5 +1,7 @@
 using System.Security.Claims;
+using Connect.Node.Decisions;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.WebUtilities;
@@ -23,10 +25,15 @@ internal static class SignInEndpoints
     public static string LinkAddress(SignInProvider provider, string ticket) =>
         QueryHelpers.AddQueryString($"/signin/with/{provider.Name}", "ticket", ticket);
 
+    /// <summary>The sign-in with which an administrator shows that they meet a rule.</summary>
+    public static string TrialAddress(ClaimRule rule, string ticket) =>
+        $"/signin/with/{rule.Provider}{QueryString.Create("ticket", ticket).Add("trial", rule.Value)}";
+
     private static async Task<IResult> BeginAsync(
         string site,
         string? returnUrl,
         string? ticket,
+        string? trial,
         ClaimsPrincipal user,
         HttpContext http,
         SignInProviders providers,
@@ -46,6 +53,8 @@ internal static class SignInEndpoints
             if (!linkTokens.IsValid(user, ticket))
                 return Results.LocalRedirect(SignInErrors.AddressOf(SignInErrors.NotLinked, provider));
             properties.Items[LinkTo] = Identity.AccountOf(user)!.Value.ToString("N");
+            if (ClaimRule.Parse(trial) is { Group: null, Value.Length: <= BoardLimits.MaxValue } rule)
+                properties.Items[ProviderClaims.Trial] = rule.Value;
         }
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         deadline.CancelAfter(SignInProviders.ResponseTimeout);

@@ -24,14 +24,22 @@ public sealed class SignInMethods(ExternalLogins logins, PasskeyService passkeys
     /// <returns>The result, or why it was refused. Both are null if the link does not exist.</returns>
     public Task<(WriteResult? Result, string? Fault)> UnlinkAsync(AccountView account, Guid link, CancellationToken cancel) =>
         RemoveAsync(
-            account,
+            // Where a provider is required, a password is no method that remains.
+            account.Link == ProviderLink.NotNeeded
+                ? account
+                : account with
+                {
+                    PasswordHash = null,
+                },
             (all, keys) =>
             {
                 if (all.FirstOrDefault(l => l.Id == link) is not { } gone)
                     return (null, true);
                 return (
                     next => new NewExternalLogin(next(), account.Id, gone.Provider, gone.SubjectHash, Linked: false),
-                    keys.Count > 0 || !IsUsable(gone) || all.Any(l => l.Id != link && IsUsable(l))
+                    account.Link == ProviderLink.NotNeeded
+                        ? keys.Count > 0 || !IsUsable(gone) || all.Any(l => l.Id != link && IsUsable(l))
+                        : all.Any(l => l.Id != link && providers.IsRequired(l))
                 );
             },
             cancel

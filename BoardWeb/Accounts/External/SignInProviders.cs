@@ -4,7 +4,9 @@ using System.Text;
 using System.Text.Json;
 using AspNet.Security.OAuth.Discord;
 using AspNet.Security.OAuth.GitHub;
+using Connect.BoardWeb.Data.Settings;
 using Connect.Node;
+using Connect.Node.Decisions;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OAuth;
@@ -32,7 +34,7 @@ public sealed record SignInProvider(string Name, string Title, string Kind)
 /// The sites that users can sign in with, from the settings. The framework handles the protocols: authorization code with PKCE, state and
 /// nonce. The state is in encrypted cookies and URLs, so a sign-in can start on one node and end on another.
 /// </summary>
-public sealed class SignInProviders(NodeSettings settings)
+public sealed class SignInProviders(NodeSettings settings, BoardSettingsReader board)
     : IPostConfigureOptions<OpenIdConnectOptions>,
         IPostConfigureOptions<OAuthOptions>
 {
@@ -58,11 +60,38 @@ public sealed class SignInProviders(NodeSettings settings)
 
     public IReadOnlyList<SignInProvider> All => [.. settings.Web.SignIn.Select(SignInProvider.Of)];
 
+    /// <summary>Those with which people can sign in now.</summary>
+    public IReadOnlyList<SignInProvider> Accepted =>
+        board.Current.Providers is { IsOn: true } rules ? [.. rules.Required.Select(Of).OfType<SignInProvider>()] : All;
+
+    /// <summary>Null if the settings do not have the rule's provider.</summary>
+    public SignInProvider? Of(ClaimRule rule) => Array.Find(settings.Web.SignIn, rule.IsFor) is { } entry ? SignInProvider.Of(entry) : null;
+
     public SignInProvider? Named(string? name) => All.FirstOrDefault(p => p.Name == name);
 
     /// <summary>The provider of this link is still in the settings, with the site that it had then.</summary>
     public bool Offers(ExternalLogin login) =>
         Array.Exists(settings.Web.SignIn, entry => entry.Name == login.Provider && entry.KeepsLinkFrom(login.LinkedAt));
+
+    /// <summary>The link signs in through a provider that the board requires, or will when that is set up again.</summary>
+    public bool IsRequired(ExternalLogin login) =>
+        login.IsActive && board.Current.Providers.RequiredOf(login.Provider) is { } rule && (Of(rule) is null || Offers(login));
+
+    /// <summary>Whether an OpenID Connect provider sends its description now. The framework would answer from its cache.</summary>
+    public static async Task<bool> AnswersAsync(SignInSettings entry, CancellationToken cancel)
+    {
+        using var http = new HttpClient(Sockets()) { Timeout = ResponseTimeout, MaxResponseContentBufferSize = MaxAnswer };
+        http.DefaultRequestHeaders.UserAgent.ParseAdd("Connect");
+        try
+        {
+            using var site = JsonDocument.Parse(await http.GetStringAsync($"{entry.Site()}/.well-known/openid-configuration", cancel));
+            return Text(site, "authorization_endpoint") is not null;
+        }
+        catch (Exception e) when (!cancel.IsCancellationRequested && (e is JsonException || SignInErrors.IsUnavailable(e)))
+        {
+            return false;
+        }
+    }
 
     /// <summary>The pipeline also needs <see cref="SignInSchemes"/>.</summary>
     public static void Add(IServiceCollection services)
@@ -88,7 +117,7 @@ public sealed class SignInProviders(NodeSettings settings)
         AddOAuth<OAuthOptions, OAuthHandler<OAuthOptions>>(services);
         AddOAuth<GitHubAuthenticationOptions, GitHubAuthenticationHandler>(services);
         AddOAuth<DiscordAuthenticationOptions, DiscordAuthenticationHandler>(services);
-        services.AddSingleton<ExternalLogins>().AddSingleton<SignInMethods>().AddSingleton<LinkTokens>();
+        services.AddSingleton<ExternalLogins>().AddSingleton<SignInMethods>().AddSingleton<LinkTokens>().AddSingleton<TrialProofs>();
     }
 
     public void PostConfigure(string? name, OpenIdConnectOptions options)
@@ -138,23 +167,18 @@ public sealed class SignInProviders(NodeSettings settings)
         options.NonceCookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;
         options.Events.OnAccessDenied = context => SignInErrors.SendAsync(context, SignInErrors.Cancelled, provider);
         options.Events.OnRemoteFailure = context => SignInErrors.SendAsync(context, provider);
-        options.Events.OnTokenValidated = context =>
+        options.Events.OnRedirectToIdentityProvider = context => ProviderClaims.AskAsync(context, entry);
+        options.Events.OnTokenValidated = async context =>
         {
             var token = context.Principal!;
-            if (token.FindFirstValue("iss") is { Length: > 0 } issuer && token.FindFirstValue("sub") is { Length: > 0 } subject)
-                context.Principal = ExternalIdentity
-                    .Of(
-                        provider.Name,
-                        entry.LinksOf(issuer),
-                        subject,
-                        token.FindFirstValue("preferred_username"),
-                        token.FindFirstValue("nickname"),
-                        token.FindFirstValue("name")
-                    )
-                    .ToPrincipal();
-            else
+            if (token.FindFirstValue("iss") is not { Length: > 0 } issuer || token.FindFirstValue("sub") is not { Length: > 0 } subject)
+            {
                 context.Fail("The token has no issuer or subject.");
-            return Task.CompletedTask;
+                return;
+            }
+            string[] names = ["preferred_username", "nickname", "name"];
+            var who = ExternalIdentity.Of(provider.Name, entry.LinksOf(issuer), subject, names.Select(token.FindFirstValue));
+            context.Principal = (who with { Results = await ProviderClaims.JudgeAsync(context, entry, subject) }).ToPrincipal();
         };
     }
 

@@ -141,6 +141,7 @@ internal static class ActRecording
                 CredentialKinds.SignedOut or CredentialKinds.AccessEnded or EntryKinds.InvitationsRevoked => true,
                 AccountKinds.Role => value != Roles.Administrator,
                 AccountKinds.Banned or AccountKinds.ReadOnly or AccountKinds.Merged or GroupKinds.Deleted => value.Length > 0,
+                ProviderKinds.Suspended => value.Length > 0,
                 ChannelKinds.OfModerators or GroupKinds.OfOwners => value.StartsWith(Values.Removed),
                 EntryKinds.Invitation => value.Length == 0,
                 ErasureKinds.Erased => value == ErasureKinds.Account,

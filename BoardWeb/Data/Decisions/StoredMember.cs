@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Data.Decisions;
 
@@ -22,6 +23,7 @@ public sealed record StoredMember(Guid Id, string Name, IReadOnlyList<Decision> 
         DecisionProperty.Refused,
         DecisionProperty.Erased,
         AccountProperty.Merged,
+        ProviderKinds.Suspended,
     ];
 
     /// <summary>The next accounts in the order of their ids.</summary>

@@ -88,6 +88,9 @@ public sealed record BoardSettings(
     /// <summary>The limits for uploads. They are not part of <see cref="Values"/>.</summary>
     public FileChoices Files { get; init; } = FileChoices.Default;
 
+    /// <summary>They are not part of <see cref="Values"/>.</summary>
+    public ProviderRules Providers { get; init; } = ProviderRules.Default;
+
     public bool HasLogo => Look.Logo is not null;
 
     /// <summary>The board has an imprint or a privacy page. Under another address, it is a page that guests can always read.</summary>
@@ -129,6 +132,7 @@ public sealed record BoardSettings(
             Entry = EntrySettings.Of(state),
             Look = Appearance.Of(state),
             Files = FileChoices.Of(state),
+            Providers = ProviderRules.Of(state),
             HasOwner = state.Is(OwnerProperty),
         };
 

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Accounts.TwoFactor;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Rows;
@@ -37,8 +38,10 @@ public sealed class AccountClaims(
         if (await ProvenAsync(claim, code, context.Request, cancel) is not var (other, isOwnProof))
             return Refusal.Invalid("", code.Length > 0 ? T["ResetCodeInvalid"] : T["SignInWrong"]);
         // Otherwise a banned person would get their conversations back, and a password would do more than at a sign-in.
-        if (Standings.Of(other, now).IsExcluded())
+        if (Standings.Of(other, now).IsExpelled())
             return Refusal.Conflict(T["Merging.Excluded"]);
+        if (isOwnProof && other.Link == ProviderLink.Present)
+            return Refusal.Conflict(T["Ours.LinkedAlready"]);
         if (isOwnProof && await factors.OfAsync(other.Id, cancel) is not null)
             return Refusal.Conflict(T["Merging.SecondFactor"]);
         using var acting = (ActorScope.Current with { Claimed = other.Id }).Begin();

@@ -53,7 +53,7 @@ public sealed class CallbackSender(
     {
         await feed.LatestAsync(cancel);
         var now = time.GetUtcNow();
-        if (await accounts.FindAsync(id, cancel) is not { } account || Standings.Of(account, now).IsExcluded())
+        if (await accounts.FindAsync(id, cancel) is not { IsSuspended: false } account || Standings.Of(account, now).IsExcluded())
             return null;
         var targets = new List<CallbackTarget>();
         foreach (var route in routes)

@@ -33,7 +33,7 @@ public sealed class DigestComposer(
         (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (language, language);
         // A digest contains only what members can see. Moderators' content stays on the board.
         var reader = Identity.Of(account, "digest", time.GetUtcNow(), scopes: TokenScopes.Of([TokenScopes.Reading]));
-        if (closed.Excludes(reader))
+        if (account.IsSuspended || closed.Excludes(reader))
             return null;
         var page = await notifications.PageAsync(reader, null, NotificationReader.PageSize, cancel, withGrouped: false);
         var news = page.Items.Where(i => i.IsNew);

@@ -33,6 +33,7 @@ public static class HoldRule
             AccountKinds.Role => usesStanding && Rank(revocation.Value) < Need(grant),
             AccountKinds.Banned => Lasts() && (usesStanding || (isGiven && isBeside)),
             AccountKinds.ReadOnly => Lasts() && usesStanding && isBeside,
+            ProviderKinds.Suspended => usesStanding && isBeside,
             AccountKinds.Merged => usesStanding,
             ErasureKinds.Erased => usesStanding || (isGiven && isBeside),
             EntryKinds.InvitationsRevoked => isBeside && grant is { Role: "", Credential: not null },

@@ -1,9 +1,12 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation.People;
@@ -17,6 +20,7 @@ public sealed class MemberDirectory(
     ChangeFeed feed,
     GroupDirectory groups,
     MergedAccounts merged,
+    BoardSettingsReader settings,
     TimeProvider time
 ) : IProjection
 {
@@ -29,7 +33,14 @@ public sealed class MemberDirectory(
     private readonly Lock _gate = new();
 
     private readonly Cache<int, MemberTable> _known = new(1, feed.Versions, (_, _) =>
-        feed.Versions.Of(CoreTables.Account, CoreTables.Decision, CoreTables.GroupMember, CoreTables.LastVisit, CoreTables.ImportNote)
+        feed.Versions.Of(
+            CoreTables.Account,
+            CoreTables.Decision,
+            CoreTables.GroupMember,
+            CoreTables.LastVisit,
+            CoreTables.ImportNote,
+            CoreTables.ExternalLogin
+        )
     );
 
     /// <summary>Null if all accounts have to be read.</summary>
@@ -84,7 +95,7 @@ public sealed class MemberDirectory(
             return StoredMember.Properties.Contains(change.TextIn("property")) ? change.IdIn("subject_id") : null;
         if (change.Table == CoreTables.GroupMember)
             return GroupDirectory.MembershipsIn([change]).Select(row => (Guid?)row.Account).FirstOrDefault();
-        if (change.Table == CoreTables.LastVisit)
+        if (change.Table == CoreTables.LastVisit || change.Table == CoreTables.ExternalLogin || change.Table == CoreTables.LoginKey)
             return change.IdIn("account_id");
         return change.Table == CoreTables.Account ? change.Id : null;
     }
@@ -92,6 +103,7 @@ public sealed class MemberDirectory(
     /// <summary>Imported rows do not come through the feed, and a group can arrive or be restored after its members.</summary>
     private static bool MayChangeAll(RowChange change) =>
         change.Table == CoreTables.ImportNote
+        || (change.Table == CoreTables.Decision && DecisionKinds.Of(change.TextIn("property"))?.Name == ProviderKinds.OfRequirements)
         || (change.Table == CoreTables.Decision && change.TextIn("property") is GroupProperty.Name or GroupProperty.Deleted);
 
     private HashSet<Guid>? Replace(HashSet<Guid>? changed)
@@ -112,7 +124,7 @@ public sealed class MemberDirectory(
             if (Replace([]) is not { } changed || _known.Last(0) is not { } known)
                 return await ReadAllAsync();
             foreach (var some in changed.Chunk(StoredMember.ReadAtOnce))
-                Add(known, await database.ReadAsync(c => StoredMember.Of(c, some, VisitsUpTo)));
+                await AddAsync(known, await database.ReadAsync(c => StoredMember.Of(c, some, VisitsUpTo)));
             return known;
         }
         catch
@@ -132,16 +144,23 @@ public sealed class MemberDirectory(
         var last = Guid.Empty;
         while (await database.ReadAsync(c => StoredMember.After(c, last, VisitsUpTo)) is [.., var end] found)
         {
-            Add(table, found);
+            await AddAsync(table, found);
             last = end.Id;
             _isLongRead = table.Count > MemberTable.MaxSearched;
         }
         return table;
     }
 
-    private void Add(MemberTable table, List<StoredMember> found)
+    private async Task AddAsync(MemberTable table, List<StoredMember> found)
     {
+        var links =
+            settings.Current.Providers is { IsOn: true } rules && found.Count > 0
+                ? await database.ReadAsync(c => ProviderLinks.Of(c, found.Select(stored => stored.Id), rules.Required))
+                : [];
         foreach (var stored in found)
-            table.Set(stored.Id, MemberEntry.Of(stored, groups.Known.Of(stored.Id).Select(of => of.Group.Id)));
+            table.Set(
+                stored.Id,
+                MemberEntry.Of(stored, groups.Known.Of(stored.Id).Select(of => of.Group.Id), links.GetValueOrDefault(stored.Id))
+            );
     }
 }

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
@@ -22,11 +23,12 @@ public sealed record MemberEntry(Guid Id, long Visit, string[] Words, object[] L
     public static bool HasList(object key) => key is not (Roles.Member or Standing.Member);
 
     /// <summary>Null if the account is closed, or if its id is not valid.</summary>
-    public static MemberEntry? Of(StoredMember stored, IEnumerable<Guid> groups)
+    public static MemberEntry? Of(StoredMember stored, IEnumerable<Guid> groups, ProviderLink link = ProviderLink.NotNeeded)
     {
         var decisions = RowOrder.LatestFirst(stored.Decisions, d => d.Id).ToList();
         var account = new AccountView(stored.Id, stored.Name, null, new(decisions.DistinctBy(d => d.Property)))
         {
+            Link = link,
             RoleHistory = [.. decisions.Where(d => d.Property == DecisionProperty.Role).Reverse()],
         };
         if (account.IsClosed || stored.Id < ValidId.First || stored.Id > ValidId.Last)

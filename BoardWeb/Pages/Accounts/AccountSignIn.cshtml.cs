@@ -25,7 +25,7 @@ public sealed class AccountSignInModel(
 
     public IReadOnlyList<ExternalLogin> Logins { get; private set; } = [];
 
-    public IReadOnlyList<SignInProvider> Providers => providers.All;
+    public IReadOnlyList<SignInProvider> Providers => providers.Accepted;
 
     /// <summary>The token for the links that start linking a login.</summary>
     public string LinkToken { get; private set; } = "";

@@ -2,6 +2,9 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Moderation.Providers;
+using Connect.BoardWeb.Pages.Administration;
+using Connect.Node.Decisions;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.RazorPages;
@@ -17,7 +20,10 @@ public sealed class ExternalModel(
     ExternalLogins logins,
     SignInProviders providers,
     SignUpRules rules,
-    Sessions sessions
+    Sessions sessions,
+    ProviderSignIns signIns,
+    ProviderPeople people,
+    TrialProofs proofs
 ) : EntryPage
 {
     [BindProperty]
@@ -31,6 +37,9 @@ public sealed class ExternalModel(
 
     /// <summary>Why the other site has refused the board's request, in its own words; null if it has not.</summary>
     public string? Cause { get; private set; }
+
+    /// <summary>The claims of an administrator who has not met the rule that they tried; else null.</summary>
+    public string? Received { get; private set; }
 
     /// <summary>The displayed name of the other site.</summary>
     public string Site { get; private set; } = "";
@@ -49,7 +58,9 @@ public sealed class ExternalModel(
         if (link is not null)
             return await LinkAsync(who, link, cancel);
         if (await logins.OwnerAsync(who.SubjectHash, cancel) is { } owner)
-            return await SignInAsync(owner, cancel);
+            return await SignInAsync(owner, who, cancel);
+        if (signIns.WhyNot(who) is { } why)
+            return Stopped(why, StatusCodes.Status403Forbidden);
         Name = who.ProposedName;
         return Page();
     }
@@ -59,7 +70,9 @@ public sealed class ExternalModel(
         if (await WhoAsync() is not var (who, link) || link is not null)
             return Stopped(SignInErrors.Message(SignInErrors.Invalid, T["TheOtherSite"])!);
         if (await logins.OwnerAsync(who.SubjectHash, cancel) is { } owner)
-            return await SignInAsync(owner, cancel); // the form was sent twice
+            return await SignInAsync(owner, who, cancel); // the form was sent twice
+        if (signIns.WhyNot(who) is { } why)
+            return Stopped(why, StatusCodes.Status403Forbidden);
         Name = Name?.Trim();
         AddError(nameof(Name), AccountName.Fault(Name));
         await CheckEntryAsync(cancel);
@@ -70,21 +83,31 @@ public sealed class ExternalModel(
         if (result.Existing is not null)
         {
             if (await logins.OwnerAsync(who.SubjectHash, cancel) is { } made)
-                return await SignInAsync(made, cancel);
+                return await SignInAsync(made, who, cancel);
             ModelState.AddModelError(nameof(Name), T["NameTaken"]);
             return FormWithErrors(StatusCodes.Status409Conflict);
         }
         await HttpContext.SignOutAsync(SignInProviders.Scheme);
         var created = await accounts.FindAsync(result.Ids[0], cancel) ?? new(result.Ids[0], Name!, null, SubjectState.Empty);
-        await sessions.BeginAsync(HttpContext, created);
+        await sessions.BeginAsync(HttpContext, await signIns.ApplyAsync(created, who, cancel));
         return Entered(created, SafeReturn(ReturnUrl), result);
     }
 
-    private async Task<IActionResult> SignInAsync(Guid owner, CancellationToken cancel)
+    private async Task<IActionResult> SignInAsync(Guid owner, ExternalIdentity who, CancellationToken cancel)
     {
         if (await accounts.FindAsync(owner, cancel) is not { } account)
             return Stopped(T["AccountNotHere"], StatusCodes.Status503ServiceUnavailable);
         await HttpContext.SignOutAsync(SignInProviders.Scheme);
+        if (account.Link == ProviderLink.Missing && signIns.WhyNot(who) is null)
+        {
+            // The login was linked while its site had another name in the settings.
+            using (Actors.OfProof(owner).Begin())
+                await logins.LinkAsync(owner, who);
+            account = account with { Link = ProviderLink.Present };
+        }
+        account = await signIns.ApplyAsync(account, who, cancel);
+        if (account.Link != ProviderLink.NotNeeded && signIns.WhyNot(who) is { } why)
+            return Stopped(why, StatusCodes.Status403Forbidden);
         await sessions.BeginAsync(HttpContext, account);
         return LocalRedirect(SafeReturn(ReturnUrl));
     }
@@ -94,18 +117,42 @@ public sealed class ExternalModel(
         await HttpContext.SignOutAsync(SignInProviders.Scheme);
         if (Me is not { } me || me.ToString("N") != link)
             return Stopped(SignInErrors.Message(SignInErrors.NotLinked, Site)!);
-        switch (await logins.OwnerAsync(who.SubjectHash, cancel))
+        var state = (await HttpContext.AuthenticateAsync(SignInProviders.Scheme)).Properties;
+        if (ProviderClaims.TrialOf(state) is { } rule && User.May(Right.ChangeSettings))
         {
-            case { } owner when owner == me:
-                return LocalRedirect("/account/sign-in");
-            case { } owner:
-                var name = (await accounts.FindAsync(owner, cancel))?.Name ?? T["AnotherAccount"];
-                return Stopped(T["LinkedToOther", Site, name], StatusCodes.Status409Conflict);
-            default:
-                if ((await logins.OfAsync(me, cancel)).Count >= ExternalLogins.MaxLinked)
-                    return Stopped(T["TooManyLinks", ExternalLogins.MaxLinked], StatusCodes.Status409Conflict);
-                return Written("/account/sign-in", await logins.LinkAsync(me, who));
+            Received = state!.GetString(ProviderClaims.Received);
+            return await EndTrialAsync(me, who, rule, cancel);
         }
+        if (signIns.WhyNot(who) is { } why)
+            return Stopped(why, StatusCodes.Status403Forbidden);
+        var answer = await AddLinkAsync(me, who, "/account/sign-in", cancel);
+        if (Problem is null && await accounts.FindAsync(me, cancel) is { } account)
+            await signIns.ApplyAsync(account, who, cancel);
+        return answer;
+    }
+
+    /// <summary>The first administrator gets no link, because the person needs this login for their own account.</summary>
+    private async Task<IActionResult> EndTrialAsync(Guid me, ExternalIdentity who, ClaimRule rule, CancellationToken cancel)
+    {
+        if (who.Meets(rule) != true)
+            return Stopped(T["Ours.TrialFailed", rule.Condition], StatusCodes.Status403Forbidden);
+        var next = $"{OurPeopleModel.Address}?proof={Uri.EscapeDataString(proofs.Create(me, rule))}";
+        return await people.FindAsync(me, [rule], cancel) is null ? LocalRedirect(next) : await AddLinkAsync(me, who, next, cancel);
+    }
+
+    private async Task<IActionResult> AddLinkAsync(Guid me, ExternalIdentity who, string next, CancellationToken cancel)
+    {
+        if (await logins.OwnerAsync(who.SubjectHash, cancel) is { } owner && owner != me)
+        {
+            var name = (await accounts.FindAsync(owner, cancel))?.Name ?? T["AnotherAccount"];
+            return Stopped(T["LinkedToOther", Site, name], StatusCodes.Status409Conflict);
+        }
+        var links = await logins.OfAsync(me, cancel);
+        if (links.Any(login => login.Provider == who.Provider && login.SubjectHash.AsSpan().SequenceEqual(who.SubjectHash)))
+            return LocalRedirect(next);
+        return links.Count >= ExternalLogins.MaxLinked
+            ? Stopped(T["TooManyLinks", ExternalLogins.MaxLinked], StatusCodes.Status409Conflict)
+            : Written(next, await logins.LinkAsync(me, who));
     }
 
     private async Task<(ExternalIdentity Who, string? Link)?> WhoAsync()

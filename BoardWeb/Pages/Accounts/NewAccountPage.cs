@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>A page that creates an account with a password and perhaps an email address, and signs in to it.</summary>
+[CreatesPasswordAccount]
 public abstract class NewAccountPage(Passwords passwords, AccountReader accounts, Sessions sessions) : EntryPage
 {
     [BindProperty]

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Accounts.Passkeys;
 using Microsoft.AspNetCore.Mvc;
 
@@ -29,6 +30,8 @@ public sealed class PasskeyModel(PasskeyService passkeys, Sessions sessions) : B
     {
         if (await passkeys.VerifyAsync(State, Answer, Request, cancel) is { } account)
         {
+            if (account.Link != ProviderLink.NotNeeded)
+                return Refused(T["Ours.OnlyProvider"]);
             await sessions.BeginAsync(HttpContext, account);
             return LocalRedirect(SafeReturn(ReturnUrl));
         }

@@ -1,13 +1,25 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Accounts.TwoFactor;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation.Providers;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>Signs in with name and password, and then with a code if the account has a second factor.</summary>
-public sealed class SignInModel(Registration registration, SecondFactors factors, FormTickets tickets, Sessions sessions) : BoardPage
+public sealed class SignInModel(
+    Registration registration,
+    SecondFactors factors,
+    FormTickets tickets,
+    Sessions sessions,
+    FirstLink firstLink,
+    ProviderPeople people,
+    BoardSettings board,
+    TimeProvider time
+) : BoardPage
 {
     private const string Address = "/signin";
 
@@ -39,6 +51,12 @@ public sealed class SignInModel(Registration registration, SecondFactors factors
     [BindProperty]
     public string? Code { get; set; }
 
+    /// <summary>The login that gets linked to the account (<see cref="FirstLink"/>); null for an ordinary sign-in.</summary>
+    public ExternalIdentity? ToLink { get; private set; }
+
+    /// <summary>When the signed-in user will be suspended; null unless they were warned.</summary>
+    public DateTimeOffset? End { get; private set; }
+
     protected override bool AllowsReadOnlyUsers => true;
     protected override bool AllowsGuests => true;
 
@@ -56,6 +74,16 @@ public sealed class SignInModel(Registration registration, SecondFactors factors
             Response.Headers.RetryAfter = $"{e.Seconds}";
             return FormWithErrors(StatusCodes.Status429TooManyRequests);
         }
+    }
+
+    protected override async Task<bool> FindAsync(CancellationToken cancel)
+    {
+        if (board.Providers is not { IsOn: true } rules)
+            return true;
+        ToLink = Request.Query.ContainsKey("link") ? await firstLink.WaitingAsync(HttpContext) : null;
+        if (Me is { } me && await people.FindAsync(me, rules.Required, cancel) is { Check: var check })
+            End = check.StepAt(time.GetUtcNow(), rules) == CheckStep.Wait ? check.End : null;
+        return true;
     }
 
     private async Task<IActionResult> CheckPasswordAsync(CancellationToken cancel)
@@ -79,6 +107,16 @@ public sealed class SignInModel(Registration registration, SecondFactors factors
 
     private async Task<IActionResult> BeginAsync(AccountView account)
     {
+        if (account.Link != ProviderLink.NotNeeded)
+        {
+            if (ToLink is null || await firstLink.LinkAsync(HttpContext, account, ToLink) is not { } linked)
+            {
+                Ticket = null;
+                AddError("", ToLink is null ? T["Ours.OnlyProvider"] : T["Ours.LinkedAlready"]);
+                return FormWithErrors(StatusCodes.Status403Forbidden);
+            }
+            account = linked;
+        }
         await sessions.BeginAsync(HttpContext, account);
         return LocalRedirect(SafeReturn(ReturnUrl));
     }

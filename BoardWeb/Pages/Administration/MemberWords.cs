@@ -17,6 +17,7 @@ public static class MemberWords
             Standing.Banned => T["Members.Banned"],
             Standing.Closed => T["Members.Closed"],
             Standing.Merged => T["Members.Merged"],
+            Standing.Suspended => T["Ours.Standing"],
             _ => T["Members.Active"],
         };
 

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
 using Connect.Node.Decisions;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
@@ -7,9 +8,11 @@ namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Adds, changes, tests and removes the sign-in providers of the ring.</summary>
 [Needs(nameof(Right.ChangeSettings))]
-public sealed class ProvidersModel : GuardedPage
+public sealed class ProvidersModel(BoardSettings board) : GuardedPage
 {
     private ProviderForm? _typed;
+
+    public ProviderRules Rules => board.Providers;
 
     /// <summary>False for a provider from this node's own settings.</summary>
     public bool IsShared(SignInSettings provider) =>
@@ -22,14 +25,19 @@ public sealed class ProvidersModel : GuardedPage
     public ProviderFields FieldsOf(string id, ProviderForm first, bool isNew) =>
         new(this, id, WasRefused(id) ? _typed ?? first : first, isNew);
 
-    /// <summary>A form for a further provider, with a name that is not used yet.</summary>
-    public ProviderForm NewForm(string kind) =>
-        new()
+    /// <summary>A form for a further provider, with a name that is not used yet, or for one that a rule misses.</summary>
+    public ProviderForm NewForm(string kind)
+    {
+        var missing = Rules.MissingIn(Settings).Find(rule => kind == SignInSettings.Oidc && !IsUsed(rule.Provider));
+        return new()
         {
             Kind = kind,
             Title = ProviderForm.BrandOf(kind),
-            Name = Enumerable.Range(1, int.MaxValue).Select(n => n == 1 ? kind : $"{kind}-{n}").First(name => !IsUsed(name)),
+            Authority = missing?.Site,
+            Name = missing?.Provider
+                ?? Enumerable.Range(1, int.MaxValue).Select(n => n == 1 ? kind : $"{kind}-{n}").First(name => !IsUsed(name)),
         };
+    }
 
     public Task<IActionResult> OnPostAddAsync(ProviderForm typed, CancellationToken cancel)
     {
@@ -54,14 +62,18 @@ public sealed class ProvidersModel : GuardedPage
         return await TestAsync(new(unchanged), T["Provider.Tested", stored.ShownAs], cancel);
     }
 
-    public Task<IActionResult> OnPostRemoveAsync(string? name, CancellationToken cancel) =>
-        RemoveAsync(ProviderForm.GroupOf(name), (SettingKinds.ProviderRemoved, $"{name} ({Stored(name)?.Site()})"), cancel);
+    public async Task<IActionResult> OnPostRemoveAsync(string? name, CancellationToken cancel) =>
+        IsRequired(Stored(name))
+            ? Refused(T["Ours.InUse"])
+            : await RemoveAsync(ProviderForm.GroupOf(name), (SettingKinds.ProviderRemoved, $"{name} ({Stored(name)?.Site()})"), cancel);
 
     private Task<IActionResult> SetAsync(ProviderForm typed, SignInSettings? stored, CancellationToken cancel)
     {
         _typed = typed;
         foreach (var fault in typed.Faults(stored))
             AddError(nameof(typed), fault);
+        if (IsRequired(stored) && (stored!.Kind, stored.Site()) != (typed.Kind, typed.Site()))
+            AddError(nameof(typed), T["Ours.InUse"]);
         return ChangeAsync(
             ProviderForm.GroupOf(typed.Name),
             new(typed.Values()),
@@ -72,6 +84,8 @@ public sealed class ProvidersModel : GuardedPage
     }
 
     private SignInSettings? Stored(string? name) => Array.Find(OptionalSettings.Of(Shared).SignIn, provider => provider.Name == name);
+
+    private bool IsRequired(SignInSettings? provider) => provider is not null && Rules.Required.Any(rule => rule.IsFor(provider));
 
     private bool IsUsed(string? name) =>
         !Shared.ValuesOf(ProviderForm.GroupOf(name)).IsEmpty || Array.Exists(Settings.Web.SignIn, provider => provider.Name == name);

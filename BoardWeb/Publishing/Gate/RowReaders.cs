@@ -8,6 +8,7 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing.Gate;
@@ -95,6 +96,8 @@ public sealed class RowReaders(
                 yield return await readers.OfGroupAsync(group, With(group, values), default);
             if (values.GetValueOrDefault(EntrySettings.MembersOnlyProperty) is "" && settings.Current.Entry.MembersOnly)
                 yield return MoreReaders.OfRights(T["MoreReadersOfBoard"]);
+            if (subject == BoardSettings.Subject)
+                yield return await OfProvidersAsync(values);
             foreach (var returning in features.SelectMany(feature => values.Select(d => feature.OfAsync(subject, d.Key, d.Value))))
             await foreach (var (topic, gone) in returning)
                 yield return await readers.OfReturningAsync(topic, [gone], default);
@@ -105,6 +108,22 @@ public sealed class RowReaders(
         // The words of a move are the present ones.
         if (ActorScope.Current.Undoes && !decided.Values.Any(values => values.ContainsKey(DecisionProperty.PostsMoved)))
             yield return await OfEarlierWordsAsync([.. rows.Select(EarlierWords.In).OfType<EarlierWords>()], decided);
+    }
+
+    /// <summary>For the end of the last required provider, and for a claim that brings people into a group.</summary>
+    private async Task<Refusal?> OfProvidersAsync(Dictionary<string, string> values)
+    {
+        if (settings.Current.Providers is { IsOn: true } rules && rules.Decisions.All(d => values.GetValueOrDefault(d.Property) is ""))
+            return MoreReaders.OfRights(T["Ours.AskOff"]);
+        var mapped = values.Where(d => DecisionKinds.Of(d.Key)?.Name == ProviderKinds.OfGroups).Select(d => ClaimRule.Parse(d.Value));
+        if (mapped.FirstOrDefault(found => found is not null) is not { Group: { } id } rule)
+            return null;
+        List<string> effects = [T["Ours.AskMap", rule.Condition, groups.Known.Find(id)?.Name]];
+        if ((await channels.AllAsync(Viewer.Staff, default)).FindAll(c => c.Rules.Read.Named.Contains(id)) is [_, ..] read)
+            effects.Add(T["Ours.AskMapReads", string.Join(", ", read.Select(channel => channel.FullTitle))]);
+        if (await readers.ModeratedByAsync(id, default) is { } moderated)
+            effects.Add(T["Ours.AskMapModerates", moderated]);
+        return MoreReaders.OfRights(string.Join(' ', effects));
     }
 
     private async Task<Refusal?> OfEarlierWordsAsync(List<EarlierWords> all, Dictionary<Guid, Dictionary<string, string>> decided)

@@ -116,3 +116,15 @@ CREATE TABLE IF NOT EXISTS topic_view (         -- docs/views.md; all rows of a 
   KEY by_topic (topic_id, id, views),
   KEY by_origin (node, id)                      -- for the change feed
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS provider_check (     -- when a provider confirmed a person; of each account and groups_of the latest counts
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  account_id BINARY(16) NOT NULL,
+  rule_key VARCHAR(16) NOT NULL,                -- a hash of the rule that they met
+  confirmed_at BIGINT NOT NULL,                 -- milliseconds since 1970
+  ends_at BIGINT NOT NULL,                      -- the end that their warning names; 0 without a warning
+  mailed BOOLEAN NOT NULL,
+  groups_of VARCHAR(32) NOT NULL,               -- the provider whose groups it is about; empty for the board
+  KEY by_account (account_id, groups_of, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;

@@ -1,0 +1,53 @@
+using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
+
+namespace Connect.BoardWeb.Moderation.Providers;
+
+/// <summary>Finds the checks on which some access still depends: to the board, or to the groups of a provider.</summary>
+public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople people, GroupDirectory groups, LatestRows rows)
+{
+    private ProviderRules Rules => settings.Current.Providers;
+
+    public async Task<List<ProviderCheck>> AllAsync(CancellationToken cancel) =>
+        await OfAsync(await people.AllAsync(Rules.Required, cancel), cancel);
+
+    /// <summary>The check as it is now; null if nothing depends on it any more.</summary>
+    public async Task<ProviderCheck?> AgainAsync(ProviderCheck check, CancellationToken cancel) =>
+        await people.FindAsync(check.Account, Rules.Required, cancel) is { } person
+            ? (await OfAsync([person], cancel)).Find(found => found.GroupsOf == check.GroupsOf)
+            : null;
+
+    /// <summary>The rows that end the access. Somebody who is added to a group by hand afterwards stays in it.</summary>
+    public Write EndOf(ProviderCheck check)
+    {
+        if (check.GroupsOf.Length == 0)
+            return new(next => [ProviderSignIns.Suspension(next(), check.Account, isSuspended: true)]);
+        var left = GroupsOf(check).ToList();
+        return new(next => [.. left.SelectMany(change => change.Rows(next)), (check with { ConfirmedAt = 0 }).ToRow(next())])
+        {
+            After = GroupChange.After(left),
+        };
+    }
+
+    private IEnumerable<GroupChange> GroupsOf(ProviderCheck check) =>
+        from mapping in Rules.Mappings
+        where mapping.Rule.Provider == check.GroupsOf
+        let found = groups.Known.Find(mapping.Rule.Group!.Value)
+        where found is not null && groups.Known.MembershipOf(found.Id, check.Account).IsPresent
+        select new GroupChange(found, check.Account, Joins: false, mapping.By, check.GroupsOf);
+
+    private async Task<List<ProviderCheck>> OfAsync(List<ProviderPerson> all, CancellationToken cancel)
+    {
+        var ofBoard = all.Where(person => person.HasAccess || !Rules.IsOn).ToDictionary(person => person.Id, person => person.Check);
+        List<ProviderCheck> open = Rules.IsOn ? [.. ofBoard.Values] : [];
+        foreach (var account in Rules.Mappings.Count == 0 ? [] : ofBoard.Keys.Chunk(ProviderPeople.ReadAtOnce))
+        {
+            var found = await rows.ReadAsync<ProviderCheck>(ProviderCheck.Order, new { account }, cancel, new("x.confirmed_at > 0"));
+            // If the same provider keeps the person on the board, one warning is enough, and the suspension closes the groups too.
+            open.AddRange(found.Where(c => GroupsOf(c).Any() && Rules.RequiredOf(c.GroupsOf)?.Key != ofBoard[c.Account].RuleKey));
+        }
+        return open;
+    }
+}

@@ -1,0 +1,34 @@
+using Connect.Node.Decisions;
+using Connect.Node.Settings;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Pages.Administration;
+
+/// <summary>The fields of the form for a <see cref="ClaimRule"/>.</summary>
+/// <param name="Accepted">One value in each line, because the names of groups in a directory contain commas and spaces.</param>
+public sealed record ClaimForm(string? Provider = null, string? Claim = null, string? Accepted = null, Guid? Group = null)
+{
+    public static ClaimForm Of(ClaimRule rule) => new(rule.Provider, rule.Claim, string.Join('\n', rule.Accepted), rule.Group);
+
+    /// <summary>Either the rule, or why the fields make none.</summary>
+    public (ClaimRule? Rule, string? Fault) Read(IEnumerable<SignInSettings> providers)
+    {
+        if (providers.FirstOrDefault(entry => entry.Name == Provider) is not { } provider)
+            return (null, T["Ours.NeedsProvider"]);
+        var claim = Claim?.Trim() ?? "";
+        if (claim != "tid" && provider.Site().Split('/') is [_, _, _, "common" or "organizations", ..])
+            return (null, T["Ours.AllTenants"]);
+        char[] separators = claim.Length == 0 ? ['\n', ',', ';', ' '] : ['\n'];
+        var values = (Accepted ?? "").Split(separators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        if (values.Length == 0)
+            return (null, T["Ours.ValuesMissing"]);
+        if (claim.Length == 0)
+            values = Array.ConvertAll(values, domain => domain.TrimStart('@').ToLowerInvariant());
+        if (claim.Length == 0 && Array.Find(values, domain => !IsDomain(domain)) is { } wrong)
+            return (null, T["Ours.NoDomain", wrong]);
+        var rule = new ClaimRule(provider.Name, provider.Site(), claim, [.. values.Distinct()], Group);
+        return rule.Value.Length - BoardLimits.MaxValue is > 0 and var excess ? (null, T["Ours.TooLong", excess]) : (rule, null);
+    }
+
+    private static bool IsDomain(string text) => text.Contains('.') && Uri.CheckHostName(text) == UriHostNameType.Dns;
+}
