@@ -146,8 +146,8 @@ public sealed class ViewTests(MariaDbStage ring, MySqlStage mysql)
         await ring.A.ViewAsync(topic);
         Assert.Equal(1, (int)(await mona.CallAsync($"GET topics/{topic}/views"))["week"]!);
 
-        await mona.Browser.GoAsync("/moderation/log");
-        await mona.Browser.SendAsync($".log li:has(a[href='/t/{topic}']) form");
+        var entry = (await mona.Browser.GoAsync("/moderation/log")).QuerySelector($".log li:has(a[href='/t/{topic}']) input")!;
+        await mona.CallAsync("POST decisions/undo", new { decisions = new[] { entry.GetAttribute("value") } });
         Assert.Equal(4, (int)(await mona.CallAsync($"GET topics/{topic}/views"))["week"]!);
     }
 

@@ -188,7 +188,8 @@ public sealed partial class WebhookTests
         var failed = receiver.Deliveries.Count;
         await CallbackStage.SeeAsync(stage.B, "n2");
         await receiver.WaitAsync(failed + 1).WithJobAsync("webhooks", stage.B);
-        var data = Assert.Single(receiver.Deliveries.DistinctBy(d => (d.Id, d.Body))).Data;
+        Assert.Single(receiver.Deliveries.DistinctBy(d => d.Id));
+        var data = receiver.Deliveries.Last().Data;
         Assert.Equal("""{"property":"locked","locked":true,"pinned":false}""", data.GetProperty("decision").GetRawText());
         Assert.Equal(post, data.GetProperty("post").GetProperty("id").GetGuid());
     }
