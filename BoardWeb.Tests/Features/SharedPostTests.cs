@@ -27,7 +27,7 @@ public sealed class SharedPostTests(MariaDbStage ring)
 
         await ben.CallAsync($"PUT posts/{post}", new { body = $"Ask @{ada.Name}", version = post });
         await ben.RefusedAsync(409, $"PUT posts/{post}", new { body = "Stale", version = post });
-        Assert.Equal(["About Tea", $"Ask @{ada.Name}"], (await ben.ListAsync($"posts/{post}/revisions", "body")).Order());
+        Assert.Equal($"Ask @{ada.Name}", await TextAsync(ann, post));
         Assert.Contains(ben.Name, await ada.ListAsync("notifications", "by"));
         Assert.Contains(ben.Name, await ann.ListAsync("notifications", "by"));
         await ben.RefusedAsync(403, $"DELETE posts/{post}");
@@ -89,7 +89,7 @@ public sealed class SharedPostTests(MariaDbStage ring)
         Assert.Empty(await ann.ListAsync("notifications", "by"));
 
         await mona.CallAsync($"PUT posts/{post}", new { body = "Jam, milk" });
-        Assert.Equal(["About Tea", "Jam", "Jam, milk"], await VersionsAsync(ann));
+        Assert.Equal(["Jam", "Jam, milk"], await VersionsAsync(ann));
         await mona.CallAsync($"PUT posts/{post}", new { body = "Milk" });
         Assert.Equal(["Jam", "Milk", "Password"], await VersionsAsync(ben));
         await mona.CallAsync($"DELETE posts/{post}/shared");

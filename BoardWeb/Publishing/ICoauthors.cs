@@ -13,6 +13,9 @@ public interface ICoauthors
     /// <summary>The text to store for an edit by one of them.</summary>
     Task<string> WithoutNewReadersAsync(string text, ClaimsPrincipal user, PostView post, CancellationToken cancel);
 
+    /// <summary>Counts an edit by one of them, which notifies like a post. Null if it is within their limit.</summary>
+    Task<Refusal?> CountAsync(ClaimsPrincipal user, CancellationToken cancel);
+
     /// <summary>Further rows for any edit of this post. The result gets the id of the edit.</summary>
     ValueTask<Func<Guid, IEnumerable<NewRow>>> PlanEditAsync(PostView post, CancellationToken cancel);
 }

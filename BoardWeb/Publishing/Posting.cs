@@ -288,8 +288,10 @@ public sealed class Posting(
             return new Posted(post.Id, post.Topic, post.Version, await writes.WriteAsync(Write.Nothing));
         if (version is { } read && read != post.Version)
             return new Refusal(StatusCodes.Status409Conflict, T["PostChanged"]);
+        if (asCoauthor && await coauthors.CountAsync(user, cancel) is { } tooMany)
+            return tooMany;
         var moderates = asCoauthor && user.May(Right.EditText, post) && !CoauthorMark.OnlyAdds(post.Body, body);
-        var mark = moderates ? CoauthorMark.Moderates : CoauthorMark.Contributes;
+        var mark = moderates ? CoauthorMark.TakesOut : CoauthorMark.Contributes;
         return await review.ReviewEditAsync(user, post.Body, body, cancel) is { } refusal
             ? refusal
             : await SaveEditAsync(post, await PlanEditAsync(post, AuthorOf(user), body, reason ?? "", cancel, asCoauthor ? mark : null));

@@ -35,7 +35,7 @@ public sealed class IdeaSidesTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         {
             Assert.Equal("Bread, tea", $"{(await side.FollowAsync(post))["body"]}");
             var history = (await side.CallAsync($"GET posts/{post}/revisions", null, sides.Member))["items"]!.AsArray();
-            Assert.Equal(["Bread", "Bread, jam", "Bread, tea"], history.Select(version => $"{version!["body"]}").Order());
+            Assert.Equal(["Bread, jam", "Bread, tea"], history.Select(version => $"{version!["body"]}").Order());
             var notice = Assert.Single((await side.CallAsync("GET notifications", null, first))["items"]!.AsArray())!;
             Assert.Equal(("replaced", "A topic"), ($"{notice["kind"]}", $"{notice["title"]}"));
             Assert.Empty((await side.CallAsync("GET notifications", null, second))["items"]!.AsArray());

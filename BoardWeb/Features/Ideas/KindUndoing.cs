@@ -8,8 +8,9 @@ internal sealed class KindUndoing : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
-        var entries = scope.Entries.Where(entry => entry.Property == ChannelKinds.Kind && IdeaChannels.CanChange(entry.Value)).ToList();
-        var changes = await scope.ReverseAsync(entries.Except(UndoScope.OfCreation(entries)), cancel);
+        var entries = scope.Entries.Where(entry => entry.Property == ChannelKinds.Kind && IdeaChannels.CanChange(entry.Value));
+        var changes = await scope.ReverseAsync(entries, cancel);
+        changes.RemoveAll(change => change.Earlier is null && UndoScope.AreOfOneWrite(change.Rows.First, change.Subject));
         return changes.ConvertAll(change =>
             change.ToStep(work =>
             {

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
@@ -19,6 +20,7 @@ internal sealed class Coauthors(
     ChannelReader channels,
     PostHistory history,
     FileReader files,
+    NewMembers members,
     BoardDatabase database,
     WriteBatcher writes
 ) : ICoauthors
@@ -46,6 +48,8 @@ internal sealed class Coauthors(
 
         static IEnumerable<Guid> FilesIn(string? body) => FileAddress.In(body ?? "", int.MaxValue);
     }
+
+    public Task<Refusal?> CountAsync(ClaimsPrincipal user, CancellationToken cancel) => members.CountAsync(user, "body", cancel);
 
     /// <summary>Also after the sharing has ended, because the other side of a partition may not know that.</summary>
     public async ValueTask<Func<Guid, IEnumerable<NewRow>>> PlanEditAsync(PostView post, CancellationToken cancel)

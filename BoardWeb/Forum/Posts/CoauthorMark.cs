@@ -10,9 +10,9 @@ public static class CoauthorMark
     public const byte Contributes = 0x40;
 
     /// <summary>A moderator has taken something out, so it hides the earlier versions as in any post.</summary>
-    public const byte Moderates = 0x41;
+    public const byte TakesOut = 0x41;
 
-    public static bool IsOn(Guid edit) => IdMarks.Of(edit) is Contributes or Moderates;
+    public static bool IsOn(Guid edit) => IdMarks.Of(edit) is Contributes or TakesOut;
 
     public static bool IsContribution(Guid edit) => IdMarks.Of(edit) is Contributes;
 
