@@ -111,6 +111,10 @@ public sealed class EventTests(MariaDbStage ring)
         Assert.Equal(["going"], await ann.ListAsync("events?mine=true", "answer"));
 
         await ada.CallAsync($"PUT {address}/answer", new { answer = "maybe" });
+        await ada.CallAsync($"PATCH topics/{topic}", new { locked = true });
+        await ann.RefusedAsync(403, $"PUT {address}", plan);
+        await ann.Browser.GoAsync($"/p/{post}/event/edit");
+        Assert.NotNull((await ann.Browser.SendAsync("#state", ("state", "cancelled"))).QuerySelector("event-card.cancelled"));
         await ann.CallAsync($"POST accounts/{ann.Id}/close", new { name = ann.Name, posts = "anonymous" });
         Assert.Equal([ada.Name], await ada.ListAsync($"{address}/answers", "name"));
         Assert.Contains("0 going, 1 maybe", (await ada.Browser.GoAsync($"/t/{topic}")).QuerySelector("event-card")!.TextContent);

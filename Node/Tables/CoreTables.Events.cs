@@ -6,7 +6,7 @@ namespace Connect.Node.Tables;
 // Events (docs/events.md). Daemons must know the tables, because they erase them with their post or account.
 public static partial class CoreTables
 {
-    /// <summary>In characters: enough for a postal address, or for the link to a call.</summary>
+    /// <summary>In characters: enough for a postal address.</summary>
     public const int MaxEventPlace = 200;
 
     public static readonly Table TopicEvent = new()

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Settings;
@@ -12,7 +13,7 @@ using Ical.Net.Serialization;
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>Events as iCalendar files (RFC 5545). Nothing repeats, so times are in UTC, and no program needs the rules of a zone.</summary>
-internal static class CalendarFiles
+internal static partial class CalendarFiles
 {
     /// <summary>Each event needs its post, so a file has as many as the longest list of the API.</summary>
     private const int MaxEvents = 200;
@@ -54,7 +55,7 @@ internal static class CalendarFiles
         var root = FeedEndpoints.RootOf(context, context.RequestServices.GetRequiredService<NodeSettings>());
         calendar.Method = CalendarMethods.Publish;
         events.ForEach(listed => calendar.Events.Add(EntryOf(listed, root)));
-        var text = new CalendarSerializer().SerializeToString(calendar)!;
+        var text = SplitPair().Replace(new CalendarSerializer().SerializeToString(calendar)!, "\r\n $1$2\r\n ");
         return Results.File(Encoding.UTF8.GetBytes(text), "text/calendar; charset=utf-8", name);
     }
 
@@ -81,4 +82,8 @@ internal static class CalendarFiles
     }
 
     private static string TextOf(string typed) => UserText.OneLine(UserText.ForXml(typed));
+
+    /// <summary>Ical.Net can fold a long line in the middle of an emoji, which then needs a line of its own.</summary>
+    [GeneratedRegex(@"([\uD800-\uDBFF])\r\n ([\uDC00-\uDFFF])")]
+    private static partial Regex SplitPair();
 }

@@ -20,12 +20,12 @@ public sealed class EditEventModel(PostReader posts, EventWriter writer) : Board
     {
         if (Plan is { } plan)
             Form = EventForm.Of(plan);
-        return await writer.WhyNotChangeAsync(User, Post, cancel) is { } why ? Refused(why) : Page();
+        return await writer.WhyNotChangeAsync(User, Post, ends: Plan is not null, cancel) is { } why ? Refused(why) : Page();
     }
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        if (await writer.WhyNotChangeAsync(User, Post, cancel) is { } why)
+        if (await writer.WhyNotChangeAsync(User, Post, ends: false, cancel) is { } why)
             return Refused(why); // before the form is shown with its errors
         if (Request.HasFormContentType)
             Form = EventForm.Of(Request.Form);

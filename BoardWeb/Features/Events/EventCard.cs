@@ -33,7 +33,8 @@ public static class EventCard
         if (plan.IsCancelled)
             html.Add($" <span class=\"badge\">{T["Events.Cancelled"]}</span>");
         html.Add($"</p><p class=\"meta\">");
-        AddPlace(html, plan.Place);
+        if (plan.Place.Length > 0)
+            html.Add($"<bdi>{plan.Place}</bdi> · ");
         html.Add($"<a rel=\"nofollow\" href=\"{address}\">{T.Count("Events.CountGoing", shown.Going)}");
         if (shown.Maybe > 0)
             html.Add($", {T["Events.CountMaybe", shown.Maybe]}");
@@ -50,14 +51,6 @@ public static class EventCard
             html.Add($"<span class=\"badge\">{(plan.IsCancelled ? T["Events.Cancelled"] : day)}</span>");
         else
             html.Add($"<time class=\"badge\" datetime=\"{Times.Iso(plan.StartsAt)}\" data-format=\"{T["Format.Date"]}\">{day}</time>");
-    }
-
-    private static void AddPlace(HtmlBuilder html, string place)
-    {
-        if (place.StartsWith("https://", StringComparison.Ordinal) && !place.AsSpan().ContainsAnyExceptInRange('!', '~'))
-            html.Add($"<a rel=\"nofollow ugc noopener\" href=\"{place}\" dir=\"ltr\">{place}</a> · ");
-        else if (place.Length > 0)
-            html.Add($"<bdi>{place}</bdi> · ");
     }
 
     /// <summary>board.js posts data-answer, and shows the changed post. Without scripts, the link leads to a form.</summary>

@@ -25,11 +25,12 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
 
     /// <summary>Why the user cannot add or change the event of this post; null if they can. Lists show an event under the title of its
     /// topic, so a reply has one only after a move.</summary>
-    public async Task<string?> WhyNotChangeAsync(ClaimsPrincipal user, PostView post, CancellationToken cancel)
+    /// <param name="ends">To cancel or remove it. Authors can do that in a locked topic too, or people would come in vain.</param>
+    public async Task<string?> WhyNotChangeAsync(ClaimsPrincipal user, PostView post, bool ends, CancellationToken cancel)
     {
         if (!user.May(Right.EditPost, post))
             return T["OnlyAuthorAndModerators"];
-        if ((PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, cancel)) is { } why)
+        if ((PostPermissions.WhyNotEdit(post, user) ?? (ends ? null : await locks.WhyLockedAsync(post.Topic, user, cancel))) is { } why)
             return why;
         var fits =
             PostEvent.Of(post) is not null
@@ -39,7 +40,7 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
 
     public async Task<Outcome> SaveAsync(ClaimsPrincipal user, PostView post, EventBody body, CancellationToken cancel)
     {
-        if (await WhyNotChangeAsync(user, post, cancel) is { } why)
+        if (await WhyNotChangeAsync(user, post, ends: false, cancel) is { } why)
             return Refusal.Forbidden(why);
         var before = PostEvent.Of(post)?.Plan;
         var (plan, invalid) = body.Read(before, time.GetUtcNow());
@@ -53,7 +54,7 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
     /// <summary>Cancels an event, takes that back, or removes it. The answers stay, and count again if it returns.</summary>
     public async Task<Outcome> SetStateAsync(ClaimsPrincipal user, PostView post, string state, CancellationToken cancel)
     {
-        if (await WhyNotChangeAsync(user, post, cancel) is { } why)
+        if (await WhyNotChangeAsync(user, post, state != EventPlan.Planned, cancel) is { } why)
             return Refusal.Forbidden(why);
         var plan = PostEvent.Of(post)?.Plan;
         if (state == EventPlan.Removed)

@@ -76,6 +76,7 @@ internal sealed partial class Rights(Step step)
             "event_answer" => row["answer"] == "none"
                 ? Me.Writes && Me.Sees(PostOf(row))
                 : RespondsTo(PostOf(row)) && IsUnlocked(State.TopicOf(row)),
+            "topic_event" when row["state"] != "planned" && IsAuthorOf(PostOf(row)) => true,
             "poll" or "topic_event" => step.Creates("post", row["post_id"]) || Edits(PostOf(row)),
             "vote" or "secret_vote" => RespondsTo(PostOf(row))
                 && IsUnlocked(State.TopicOf(row))
