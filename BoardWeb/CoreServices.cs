@@ -16,6 +16,7 @@ using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Moves;
@@ -67,6 +68,7 @@ internal static class CoreServices
             .AddSingleton<EarlierReaders>()
             .AddSingleton<IPostPart, DeletionReasons>()
             .AddProjection<ModerationBacklog>()
+            .AddSpamProtection()
             .AddSingleton<ModerationLog>()
             .AddSingleton<BoardRules>()
             .AddSingleton<PostErasure>()

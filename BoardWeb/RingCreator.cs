@@ -4,10 +4,12 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.KeyRing;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Ring;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Presence;
 using Connect.Node.Ring;
 using Connect.Node.Security;
@@ -32,10 +34,11 @@ public static class RingCreator
     /// <summary>Nobody waits for a page here, and a slow disk can need many seconds while all servers of a new ring start. 60 s.</summary>
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(60);
 
+    /// <param name="isNew">False gives it the defaults of a board that an earlier release has created.</param>
     /// <returns>A message for the operator.</returns>
     /// <exception cref="SettingsException">The database belongs to another ring.</exception>
     /// <exception cref="DatabaseUnavailableException">The server did not answer.</exception>
-    public static async Task<string> CreateAsync(NodeSettings settings, string tokenFile)
+    public static async Task<string> CreateAsync(NodeSettings settings, string tokenFile, bool isNew = true)
     {
         using var database = new BoardDatabase(settings, WriteTimeout);
         var ring = await RingNameAsync(database);
@@ -84,6 +87,7 @@ public static class RingCreator
                         new NewApiToken(next(), account, ApiTokens.HashOf(token), "founder", Unlimited: true),
                         new NewChannel(next(), account, "general", "General"),
                         new NewProtectionKey(next(), name, xml),
+                        .. isNew ? [Founded(next(), account)] : Array.Empty<NewRow>(),
                         IdNotes.Upgraded(next()),
                         new NewRing(next(), settings.Cluster),
                     ];
@@ -104,6 +108,9 @@ public static class RingCreator
         }
         return $"Created the ring '{settings.Cluster}'. The administrator's token is in {tokenFile}.";
     }
+
+    private static NewDecision Founded(Guid id, Guid by) =>
+        new(id, BoardSettings.Subject, EntryKinds.Founded, $"{BoardSchema.Steps.Count}", by, "");
 
     /// <summary>Retries until <see cref="StartTimeout"/> is over, because the server may still be starting.</summary>
     private static async Task<string?> RingNameAsync(BoardDatabase database)

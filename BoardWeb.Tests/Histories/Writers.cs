@@ -35,7 +35,11 @@ internal sealed class Writers(Replica there, Replica here, Scene scene, List<str
     {
         await Task.WhenAll(there.ClearAsync(), here.ClearAsync());
         var (server, file) = (there.Server, Path.Combine(there.Server.Folder, "history-token"));
-        await RingCreator.CreateAsync(BoardNode.SettingsFor(server, "n1", server.Folder, s => s.Database.Schema = there.Schema), file);
+        await RingCreator.CreateAsync(
+            BoardNode.SettingsFor(server, "n1", server.Folder, s => s.Database.Schema = there.Schema),
+            file,
+            isNew: false
+        );
         await here.ApplyAsync(await TakeAsync(there, OwnOrigin));
         await Task.WhenAll(
             Task.Run(async () => Running = await HistoryBoard.StartAsync(server, here.Schema, changeRunning)),

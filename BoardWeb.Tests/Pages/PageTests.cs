@@ -357,6 +357,9 @@ public sealed class PlainBrowser(string url) : IDisposable
     /// <summary>False if the browser accepts no compressed pages.</summary>
     public bool Decompresses { get; init; } = true;
 
+    /// <summary>The IP address of the client; null for one of its own.</summary>
+    public string? Address { get; init; }
+
     /// <summary>Every requested address.</summary>
     public List<string> Visited { get; } = [];
 
@@ -454,7 +457,7 @@ public sealed class PlainBrowser(string url) : IDisposable
                 }.WrapSocketErrors();
                 client = new(Retries ? new RetryHandler(sockets) : sockets) { BaseAddress = new(_url) };
                 var address = Interlocked.Increment(ref _addresses);
-                client.DefaultRequestHeaders.Add("X-Forwarded-For", $"198.18.{address >> 8 & 255}.{address & 255}");
+                client.DefaultRequestHeaders.Add("X-Forwarded-For", Address ?? $"198.18.{address >> 8 & 255}.{address & 255}");
                 _clients[_url] = client;
             }
             using var request = new HttpRequestMessage(method, path) { Content = content };

@@ -69,11 +69,12 @@ public sealed class BoardNode : IAsyncDisposable
 
     /// <summary>Creates a ring on a new server. A busy server can need a second attempt, which changes nothing if the first one
     /// succeeded.</summary>
+    /// <param name="isNew">With the rules against spam. On a shared board, they would hold texts that several tests use.</param>
     /// <returns>The administrator's token, which is also in the file <c>token</c> of the server's folder.</returns>
-    public static async Task<string> CreateRingAsync(Server server, string name = "n1")
+    public static async Task<string> CreateRingAsync(Server server, string name = "n1", bool isNew = false)
     {
         var (settings, file) = (SettingsFor(server, name, server.Folder), Path.Combine(server.Folder, "token"));
-        await Wait.UntilAsync(async () => (await RingCreator.CreateAsync(settings, file)).Length > 0, "the ring is created");
+        await Wait.UntilAsync(async () => (await RingCreator.CreateAsync(settings, file, isNew)).Length > 0, "the ring is created");
         return (await File.ReadAllTextAsync(file)).Trim();
     }
 

@@ -31,7 +31,12 @@ public static class Actors
         app.Use(
             async (context, next) =>
             {
-                using var acting = Of(context.User).Begin();
+                var actor = Of(context.User) with
+                {
+                    Address = context.Connection.RemoteIpAddress,
+                    Browser = context.Request.Headers.UserAgent,
+                };
+                using var acting = actor.Begin();
                 await next(context);
             }
         );

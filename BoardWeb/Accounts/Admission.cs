@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts.Screening;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
@@ -9,6 +10,7 @@ namespace Connect.BoardWeb.Accounts;
 public sealed class Admission(
     SignUpRules rules,
     InvitationUses uses,
+    SignUps signUps,
     BoardSettingsReader settings,
     AccountReader accounts,
     WriteBatcher writes
@@ -64,6 +66,7 @@ public sealed class Admission(
         var admits =
             account is not null
             && Standings.AwaitsAddress(account)
+            && await signUps.OfAsync(id, cancel) is null or { Verdict: Verdict.Clean }
             && (wait == Invited || settings.Current.SignUp == SignUpPolicy.Everybody);
         return await writes.WriteAsync(new(next => [.. more(next), .. Rows(next)]) { Everywhere = admits });
 

@@ -30,8 +30,11 @@ public sealed record HeldItem(string State, string Reason)
 /// single channels.</param>
 public sealed record HeldPostItem(Guid Id, string Kind, string? Word, string Title, PostItem Post)
 {
+    /// <summary>Why it is held, as a sentence; empty for moderators of single channels.</summary>
+    public string Why { get; init; } = "";
+
     public static HeldPostItem Of(HeldPost w, NodeNames names) =>
-        new(w.Subject, w.OpensTopic ? "topic" : "post", w.Word, w.Title, PostItem.Of(w.Post, names));
+        new(w.Subject, w.OpensTopic ? "topic" : "post", w.Word, w.Title, PostItem.Of(w.Post, names)) { Why = w.Why };
 }
 
 /// <summary>API endpoints for posts that are held for review.</summary>

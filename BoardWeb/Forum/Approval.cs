@@ -36,6 +36,14 @@ public sealed record Approval(Guid Id, string Value, string Reason)
     /// <summary>Held because the author is a new member.</summary>
     public const string OfNewMember = Waiting + "new";
 
+    /// <summary>Held because it may be spam (docs/spam.md). Only a post with <see cref="OfReports"/> was public before.</summary>
+    public const string OfRepeatedText = PostKinds.Suspect + "text",
+        OfRepeatedLink = PostKinds.Suspect + "link",
+        OfReports = PostKinds.Suspect + "reports",
+        OfNetwork = PostKinds.Suspect + "network",
+        OfChecker = PostKinds.Suspect + "akismet",
+        OfNoCheck = PostKinds.Suspect + "unchecked";
+
     private const string BeforeWord = PostKinds.BeforeWord;
 
     /// <summary>An SQL condition: the decision <c>d</c> holds its subject for review, and no later one has replaced it.</summary>
@@ -49,7 +57,7 @@ public sealed record Approval(Guid Id, string Value, string Reason)
     internal static string IsFirst(string d) =>
         $"""
             {d}.property = '{DecisionProperty.Review}' AND {d}.value = '{Approved}' AND (
-              SELECT COUNT(*) = 0 OR (SUM(b.value = '{Approved}') = 0 AND SUM(b.value <> '{Disputed}') > 0)
+              SELECT COUNT(*) = 0 OR (SUM(b.value IN ('{Approved}', '{OfReports}')) = 0 AND SUM(b.value <> '{Disputed}') > 0)
               FROM decision b FORCE INDEX (by_subject)
               WHERE b.subject_id = {d}.subject_id AND b.property = '{DecisionProperty.Review}' AND {RowOrder.IsAfter($"{d}.id", "b.id")})
             """;

@@ -29,6 +29,11 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
     /// <summary>The open reports that were written while their topic was closed to the reader.</summary>
     public IReadOnlyList<Guid> ForOthers { get; init; } = [];
 
+    /// <summary>Posts that <see cref="HeldPosts"/> leaves out.</summary>
+    public IReadOnlyList<Guid> Skipped { get; init; } = [];
+
+    private string SkippedPosts => string.Join(',', Skipped.Append(Guid.Empty).Select(id => $"0x{id:N}"));
+
     private string ReportsForOthers => string.Join(',', ForOthers.Append(Guid.Empty).Select(id => $"0x{id:N}"));
 
     private string OwnAccounts => string.Join(',', OwnParts.Select(id => $"0x{id:N}").Prepend("@me"));
@@ -43,7 +48,7 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
               SELECT d.id, d.subject_id, d.value, COALESCE({FirstPost.In("d.subject_id")}, d.subject_id) AS post
               FROM decision d WHERE {Held.MayInclude("d.subject_id")} AND {Approval.IsWaiting}) x
             WHERE {Topics.Shows(PostSql.Public.Without(PostFacts.Review | PostFacts.HeldTopic), "x.post")}
-              AND {IsModerated("x.post", "x.post")}
+              AND {IsModerated("x.post", "x.post")} AND x.post NOT IN ({SkippedPosts})
             ORDER BY x.id LIMIT {MaxCounted}
             """;
 

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Forum;
@@ -37,7 +38,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
     /// <summary>The decision <c>x</c> is no private matter, no repetition and no part of a large erasure.</summary>
     private static readonly string IsListed = $"""
         {ValidId.Is("x.id")} AND NOT {Conversations.Is("x.subject_id")} AND NOT ({IsAboutUnusedFile})
-          AND NOT ({ErasureSql.EndsCopyOfReport})
+          AND NOT ({ErasureSql.EndsCopyOfReport}) AND x.property NOT IN ('{EntryKinds.Founded}', '{NewcomerKinds.Consent}')
           AND NOT (x.property = '{DecisionProperty.Version}' AND {Conversations.Contain("x.subject_id")})
           AND NOT ({IdMarks.IsDerived("x.id")} AND (x.property IN ('{DecisionProperty.Review}', '{DecisionProperty.Refused}')
             OR x.property = '{DecisionProperty.Role}' AND x.value = '{Roles.Reader}'))

@@ -116,6 +116,11 @@ public sealed partial class NewMembers : IDisposable
         return Standings.Of(account, now, isNew: await UntilAsync(user, cancel) is not null || await IsHeldAsync(user, cancel));
     }
 
+    /// <summary>While posts cannot be counted, it depends on the age of the account, as in <see cref="IsHeldAsync"/>.</summary>
+    internal async Task<bool> HasPublishedAsync(Guid account, int posts, CancellationToken cancel) =>
+        await PublishedAsync(account, posts, cancel) >= posts
+        || (!_search.IsComplete && Uuid7.TimeOf(_dates.Of(account)) + FallbackAge < _time.GetUtcNow());
+
     public void Dispose() => _hourly.Dispose();
 
     /// <summary>

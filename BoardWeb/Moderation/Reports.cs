@@ -8,6 +8,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation.Spam;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -32,6 +33,7 @@ public sealed class Reports(
     TopicDirectory directory,
     ReportedContent content,
     ReportCopies copies,
+    ReportHolds holds,
     WriteBatcher writes
 )
 {
@@ -117,7 +119,7 @@ public sealed class Reports(
             return await writes.WriteAsync(Write.Again("report", Ids.Of(before))) with { Existing = Ids.Of(before) };
         var isPrivate = directory.Known.ChannelOf(post.Topic) == Conversations.Channel;
         var copy = await content.OfAsync(post, user, reason!, cancel);
-        return await writes.WriteAsync(
+        var result = await writes.WriteAsync(
             new(next =>
             {
                 var report = new NewReport(next(), post.Id, author, reason!);
@@ -127,6 +129,8 @@ public sealed class Reports(
                 return rows;
             })
         );
+        await holds.ConsiderAsync(post);
+        return result;
     }
 
     /// <summary>Where the posts are now whose open reports a move has not taken along, by report. Only moderators of the board follow

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation.Spam;
 
 namespace Connect.BoardWeb.Moderation;
 
@@ -10,13 +11,19 @@ namespace Connect.BoardWeb.Moderation;
 /// <param name="HeldFor">Why it is held for review, as <see cref="Approval.Value"/>; null if everybody can see it at once.</param>
 public readonly record struct ReviewResult(Refusal? Refusal, string? HeldFor);
 
-/// <summary>Applies the word list, and the limits for new members, for mentions of groups and for text per day: a text is
+/// <summary>Applies the word list, the rules against spam, and the limits for new members, mentions and text per day: a text is
 /// published, held for review or refused. None of them applies to moderators. Ambiguous mentions are refused for everybody.</summary>
-public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota quota, GroupMentions mentions)
+public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota quota, GroupMentions mentions, SpamReview spam)
 {
     /// <param name="title">The title of a new topic; null for a reply.</param>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
-    public async Task<ReviewResult> ReviewPostAsync(ClaimsPrincipal user, string? title, string body, CancellationToken cancel)
+    public async Task<ReviewResult> ReviewPostAsync(
+        ClaimsPrincipal user,
+        string? title,
+        string body,
+        CancellationToken cancel,
+        TextPlace place = default
+    )
     {
         if (await mentions.WhyAmbiguousAsync(user, "", body, cancel) is { } ambiguous)
             return new(ambiguous, null);
@@ -27,14 +34,22 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
             return new(refusal, null);
         if (FirstOf(listed, WordEffect.Wait) is { } word)
             return new(null, Approval.OfWord(word.Text));
-        return new(null, await members.IsHeldAsync(user, cancel) ? Approval.OfNewMember : null);
+        if (await members.IsHeldAsync(user, cancel))
+            return new(null, Approval.OfNewMember);
+        return new(null, await spam.WhyHeldAsync(user, place, title, body, cancel));
     }
 
     /// <summary>The post is already public, so an edit cannot be held for review. It is refused instead.</summary>
     /// <param name="before">The current text. Its listed words were reviewed before.</param>
     /// <returns>Null if the edit is accepted.</returns>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
-    public async Task<Refusal?> ReviewEditAsync(ClaimsPrincipal user, string before, string body, CancellationToken cancel)
+    public async Task<Refusal?> ReviewEditAsync(
+        ClaimsPrincipal user,
+        string before,
+        string body,
+        CancellationToken cancel,
+        TextPlace place = default
+    )
     {
         if (await mentions.WhyAmbiguousAsync(user, before, body, cancel) is { } ambiguous)
             return ambiguous;
@@ -47,7 +62,7 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
             return Refusal.OfBody(T["EditOfNewMember"]);
         return listed.Count > 0 && FirstOf(listed.Except(await words.InAsync(cancel, before)), WordEffect.Wait) is { } word
             ? Refusal.OfBody(T["EditBringsWord", word.Text])
-            : null;
+            : await spam.WhyNotEditAsync(user, place, before, body, cancel);
     }
 
     private async Task<Refusal?> WhyNotAsync(

@@ -12,6 +12,7 @@ public enum Confirmation
     MailServerSet,
     PasswordChanged,
     ProviderSet,
+    ReportHeld,
     Restored,
     Rewound,
     TextsSaved,

@@ -9,6 +9,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Reading.Notifications;
 
 namespace Connect.BoardWeb.Publishing;
@@ -31,6 +32,12 @@ public sealed record HeldPost(Guid Subject, string Value, PostView Post, string 
             ({ } word, _) => T["HeldForWord", word],
             (_, Approval.Waiting) => "",
             (_, Approval.Disputed) => "", // the post says it
+            (_, Approval.OfRepeatedText) => T["Spam.ForRepeatedText"],
+            (_, Approval.OfRepeatedLink) => T["Spam.ForRepeatedLink"],
+            (_, Approval.OfReports) => T["Spam.ForReports"],
+            (_, Approval.OfNetwork) => T["Spam.ForNetwork"],
+            (_, Approval.OfChecker) => T["Spam.ForChecker"],
+            (_, Approval.OfNoCheck) => T["Spam.ForNoCheck"],
             _ => T["HeldForNewMember"],
         };
 }
@@ -44,6 +51,7 @@ public sealed class PostReview(
     TopicReader topics,
     RecipientFinder recipientFinder,
     PostMoving moving,
+    Reports reports,
     TopicRestrictions restrictions,
     WriteBatcher writes,
     TimeProvider time
@@ -53,10 +61,11 @@ public sealed class PostReview(
     private static readonly TimeSpan SecondClick = TimeSpan.FromMinutes(1);
 
     /// <summary>The held posts, oldest first, at most <see cref="ModerationCount.MaxCounted"/>.</summary>
-    public async Task<List<HeldPost>> ListAsync(ClaimsPrincipal moderator, CancellationToken cancel)
+    /// <param name="except">Posts that are left out.</param>
+    public async Task<List<HeldPost>> ListAsync(ClaimsPrincipal moderator, CancellationToken cancel, IReadOnlyList<Guid>? except = null)
     {
         var viewer = Viewer.Of(moderator);
-        var sql = (await backlog.CurrentAsync(viewer, cancel)).HeldPosts;
+        var sql = (await backlog.CurrentAsync(viewer, cancel) with { Skipped = except ?? [] }).HeldPosts;
         var waiting = await database.ReadAsync(
             c =>
                 c.QueryOnce<(byte[] Subject, string Value, byte[] Post)>(sql, viewer.Account)
@@ -149,6 +158,11 @@ public sealed class PostReview(
             return (null, null);
         var limit = await restrictions.OfAsync(subject, DecisionProperty.Review, value, cancel);
         var to = approve ? await recipientFinder.OfPostAsync(post.Topic, post.AuthorId, post.Body, post.RepliesTo?.Post, cancel) : null;
+        // It was public before, so its approval tells nobody again.
+        var wasReported = (await decisions.HistoryAsync(subject, DecisionProperty.Review, cancel)).Exists(d =>
+            d.Value == Approval.OfReports
+        );
+        var closing = wasReported ? await reports.PlanClosingAsync(post.Id, by) : null;
         return (null, next =>
         {
             var decision = New(subject);
@@ -157,10 +171,11 @@ public sealed class PostReview(
                 decision,
                 .. limit.Rows(next, decision),
                 .. NewMention.Of(next, decision, post.AuthorId, post.Id, post.Topic),
+                .. closing?.Invoke(next) ?? [],
             ];
-            if (approve && subject != post.Id)
+            if (approve && subject != post.Id && !wasReported)
                 rows.Add(New(post.Id));
-            if (to is not null)
+            if (to is not null && !wasReported)
                 rows.AddRange(to.Rows(next, post.State.Edit?.Id ?? post.Id, post.Id, post.Topic));
             return rows;
 

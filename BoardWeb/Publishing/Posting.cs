@@ -119,7 +119,8 @@ public sealed class Posting(
             additions.Add(addition);
         }
         body = await files.WithoutNewReadersAsync(body!, user, cancel);
-        var reviewed = await review.ReviewPostAsync(user, string.Join('\n', additions.Select(a => a.Text).Prepend(title)), body!, cancel);
+        var heading = string.Join('\n', additions.Select(a => a.Text).Prepend(title));
+        var reviewed = await review.ReviewPostAsync(user, heading, body!, cancel, new(Channel: target.Id, Audience: readers));
         var author = AuthorOf(user);
         if (readers != Audience.Everybody)
             additions.Insert(0, OfAudience(readers));
@@ -221,7 +222,7 @@ public sealed class Posting(
         )
             return early;
         body = await files.WithoutNewReadersAsync(body!, user, cancel);
-        var reviewed = await review.ReviewPostAsync(user, null, body!, cancel);
+        var reviewed = await review.ReviewPostAsync(user, null, body!, cancel, new(target.Id));
         if (target.IsConversation)
         {
             var people = await participants.PeopleAsync(target.Id, cancel);
@@ -292,7 +293,7 @@ public sealed class Posting(
             return tooMany;
         var moderates = asCoauthor && user.May(Right.EditText, post) && !CoauthorMark.OnlyAdds(post.Body, body);
         var mark = moderates ? CoauthorMark.TakesOut : CoauthorMark.Contributes;
-        return await review.ReviewEditAsync(user, post.Body, body, cancel) is { } refusal
+        return await review.ReviewEditAsync(user, post.Body, body, cancel, new(post.Topic)) is { } refusal
             ? refusal
             : await SaveEditAsync(post, await PlanEditAsync(post, AuthorOf(user), body, reason ?? "", cancel, asCoauthor ? mark : null));
     }

@@ -12,7 +12,10 @@ namespace Connect.BoardWeb.Publishing;
 /// <param name="Action">One of <see cref="SelectionAction.All"/>.</param>
 /// <param name="Channel">Where topics are moved to.</param>
 /// <param name="AllowMoreReaders">The user has confirmed the question of <see cref="MoreReaders"/>.</param>
-public sealed record Selection(string? Action, IReadOnlyList<Guid> Ids, string? Reason, Guid? Channel, bool AllowMoreReaders);
+public sealed record Selection(string? Action, IReadOnlyList<Guid> Ids, string? Reason, Guid? Channel, bool AllowMoreReaders)
+{
+    public int MaxIds { get; init; } = Selections.MaxIds;
+}
 
 public static class SelectionAction
 {
@@ -65,7 +68,7 @@ public sealed class Selections(
             return Refusal.Forbidden(T["ChannelModerators.OnlyOwnChannels"]);
         var (plan, ids) = (new ModerationPlan(editing, readers, writer), selection.Ids.Distinct().ToList());
         var refusal = Refusal.OfFields(
-            ("ids", ids.Count is 0 or > MaxIds ? T["Selection.Size", MaxIds] : null),
+            ("ids", ids.Count == 0 || ids.Count > selection.MaxIds ? T["Selection.Size", selection.MaxIds] : null),
             (
                 "action",
                 SelectionAction.All.Contains(selection.Action) ? null : T["Selection.NoAction", string.Join(", ", SelectionAction.All)]

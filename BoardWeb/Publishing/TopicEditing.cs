@@ -50,7 +50,11 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
             return invalid;
         if (question is not null && !allowMoreReaders)
             return question;
-        if (changes.Count > 0 && wanted.Title is { } title && await review.ReviewEditAsync(user, topic.Title, title, cancel) is { } refusal)
+        if (
+            changes.Count > 0
+            && wanted.Title is { } title
+            && await review.ReviewEditAsync(user, topic.Title, title, cancel, new(topic.Id)) is { } refusal
+        )
             return refusal with { Errors = [("title", refusal.Reason)] };
         return await Outcome.OfAsync(allowMoreReaders, () => decisions.SaveAsync(user, reason, changes));
     }

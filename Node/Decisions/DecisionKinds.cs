@@ -20,6 +20,7 @@ public static class DecisionKinds
         .. SharedPostKinds.All,
         .. GroupKinds.All,
         .. EntryKinds.All,
+        .. SpamKinds.All,
         .. AppearanceKinds.All,
         .. NewcomerKinds.All,
         .. SettingKinds.All,

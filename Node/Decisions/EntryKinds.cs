@@ -15,6 +15,7 @@ public static class EntryKinds
         NewMembers = "board-new-members",
         Contact = "board-contact",
         Owner = "board-owner",
+        Founded = "board-founded",
         Invitation = "invitation",
         InvitationUsed = "invitation-used",
         InvitationsRevoked = "board-invitations";
@@ -77,6 +78,8 @@ public static class EntryKinds
             },
             new(Contact, Right.ChangeSettings, Values.Text) { Log = SettingKinds.Changed, Undo = Undo.Plain },
             new(Owner, Right.ChangeSettings, Values.Opening) { Log = _ => Line.Of("Log.Owner"), Undo = Undo.Never },
+            // The schema step with which the ring was created. It chooses defaults, and is in no log or export.
+            new(Founded, Right.ChangeSettings, Values.Text) { Log = SettingKinds.Changed, Undo = Undo.Needless },
             new(Invitation, Right.Invite, Values.Permission)
             {
                 Log = d => d.IsEmpty ? Line.Of("Log.InvitationRevoked") : Line.Of("Log.InvitationCreated"),

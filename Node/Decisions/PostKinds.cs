@@ -22,6 +22,9 @@ public static class PostKinds
         Waiting = "wait:",
         BeforeWord = Waiting + "word:";
 
+    /// <summary>The beginning of values of <see cref="Review"/> for what may be spam. Earlier releases hold them too.</summary>
+    public const string Suspect = Waiting + "spam:";
+
     /// <summary>A value of <see cref="Word"/> is one of these, a colon, and the word.</summary>
     public const string Refuse = "refuse",
         Wait = "wait",
@@ -104,6 +107,7 @@ public static class PostKinds
             Rejected => Line.About("Log.Rejected"),
             Disputed => Line.About("Log.HeldForDispute"),
             var why when why.StartsWith(BeforeWord, StringComparison.Ordinal) => Line.About("Log.HeldForWord", why[BeforeWord.Length..]),
+            var why when why.StartsWith(Suspect, StringComparison.Ordinal) => Line.About("Spam.LogHeld"),
             var why when why.StartsWith(Waiting, StringComparison.Ordinal) => Line.About("Log.HeldForNewMember"),
             _ => Line.About("Log.ForModerators"),
         };

@@ -306,7 +306,7 @@ public sealed partial class NodeSettings
             yield return "posts:acknowledge must be Local, One, Zone or All";
         if (Posts.WaitMilliseconds is < 50 or > 30_000)
             yield return "posts:waitMilliseconds must be 50 to 30000";
-        foreach (var fault in Posts.NewMembers.Faults())
+        foreach (var fault in Posts.NewMembers.Faults().Concat(Posts.Checkers.Faults()))
             yield return fault;
     }
 
@@ -591,6 +591,8 @@ public sealed class PostSettings
 
     /// <summary>How long a batch collects writes before it is committed, in milliseconds. 2.</summary>
     public int BatchMilliseconds { get; set; } = 2;
+
+    public CheckerSettings Checkers { get; set; } = new();
 
     public NewMemberSettings NewMembers { get; set; } = new();
 }

@@ -38,6 +38,20 @@ public static partial class CoreTables
         Followed = null,
     };
 
+    public static readonly Table SignUp = new()
+    {
+        Name = "sign_up",
+        Step = SpamKinds.Step,
+        Columns = [Id("account_id"), Number("network", ushort.MaxValue), Number("verdict", byte.MaxValue)],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+        Grants = Table.Never,
+    };
+
     public static readonly Table SignUpAnswer = new()
     {
         Name = "sign_up_answer",

@@ -22,7 +22,10 @@ public static partial class CoreTables
         Key = ["subject_id", "property"],
         Owner = "author_id",
         Place = Place.Subject("subject_id"),
-        Export = new("decision") { Where = $"NOT ({ErasureSql.EndsCopyOfReport})" },
+        Export = new("decision")
+        {
+            Where = $"NOT ({ErasureSql.EndsCopyOfReport}) AND x.property NOT IN ('{EntryKinds.Founded}', '{SpamKinds.Akismet}')",
+        },
         Erasure =
         [
             new(Erasure.Account, "id", DecisionValue(Erasure.Account), ("reason", "''"))

@@ -24,6 +24,7 @@ setup:
       topic: $.id
 
 # Each person signs up, and keeps the cookie of their session.
+# These people repeat each other, so turn off the rules at /admin/sign-up/spam first. Otherwise replies are held for review.
 each-person:
   - get: /signup
   - name: sign up

@@ -64,7 +64,11 @@ internal sealed class ActingBoard(Replica replica, SmtpSink sink, WebhookReceive
     {
         var (server, file) = (stage.Server, Path.Combine(stage.Server.Folder, "acting-token"));
         await replica.ClearAsync();
-        await RingCreator.CreateAsync(BoardNode.SettingsFor(server, "n1", server.Folder, s => s.Database.Schema = replica.Schema), file);
+        await RingCreator.CreateAsync(
+            BoardNode.SettingsFor(server, "n1", server.Folder, s => s.Database.Schema = replica.Schema),
+            file,
+            isNew: false
+        );
         var board = new ActingBoard(replica, SmtpSink.Start(authentication: false), await WebhookReceiver.StartAsync());
         board.Board = await board.StartOnAsync(replica);
         board.Board.Node.Service<WriteBatcher>().Written += board.NoteTables;

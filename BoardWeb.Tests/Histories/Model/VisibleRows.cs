@@ -36,7 +36,7 @@ internal sealed partial class VisibleRows
         ("used_code wrong_password", (_, _) => null),
         ("login_key api_token external_login passkey passkey_use second_factor begun_session ended_session", Private),
         ("blocked_identity", (_, _) => null),
-        ("act", (v, row) => If(v._sight.Moderates, row)),
+        ("act sign_up", (v, row) => If(v._sight.Moderates, row)),
         ("held_grant", (v, row) => If(v._sight.Administers, row)),
         ("invitation", (v, row) => If(v._sight.Moderates, row)),
         ("invitation_mail", (v, row) => If(v._sight.Administers, row)),

@@ -41,7 +41,11 @@ internal sealed class Sides : IAsyncDisposable
         var (sides, number) = (new Sides(), Interlocked.Increment(ref _started));
         var (a, b) = (await Replica.CreateAsync(stage, $"side_a{number}"), await Replica.CreateAsync(stage, $"side_b{number}"));
         var (server, file) = (stage.Server, Path.Combine(stage.Server.Folder, $"sides-token{number}"));
-        await RingCreator.CreateAsync(BoardNode.SettingsFor(server, "n1", server.Folder, s => s.Database.Schema = a.Schema), file);
+        await RingCreator.CreateAsync(
+            BoardNode.SettingsFor(server, "n1", server.Folder, s => s.Database.Schema = a.Schema),
+            file,
+            isNew: false
+        );
         await b.ApplyAsync(await a.TakeAsync(0));
         var boards = await Task.WhenAll(new[] { a, b }.Select(replica => Task.Run(() => StartBoardAsync(replica, clock))));
         sides._sides.AddRange([new("A", boards[0], a, sides), new("B", boards[1], b, sides)]);

@@ -91,6 +91,11 @@ public sealed record BoardSettings(
     /// <summary>They are not part of <see cref="Values"/>.</summary>
     public ProviderRules Providers { get; init; } = ProviderRules.Default;
 
+    public SpamSettings Spam { get; init; }
+
+    /// <summary>False if a release before schema step 22 has created the board.</summary>
+    public bool IsFoundedNew { get; init; }
+
     public bool HasLogo => Look.Logo is not null;
 
     /// <summary>The board has an imprint or a privacy page. Under another address, it is a page that guests can always read.</summary>
@@ -133,6 +138,8 @@ public sealed record BoardSettings(
             Look = Appearance.Of(state),
             Files = FileChoices.Of(state),
             Providers = ProviderRules.Of(state),
+            Spam = SpamSettings.Of(state),
+            IsFoundedNew = state.Text(EntryKinds.Founded) is not null,
             HasOwner = state.Is(OwnerProperty),
         };
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Claims;
 
 namespace Connect.BoardWeb.Data.Writes;
@@ -40,6 +41,12 @@ public sealed record Actor(Guid? Account, Credential Credential)
 
     /// <summary>The role that the credential gives; empty without one.</summary>
     public string Role { get; init; } = "";
+
+    /// <summary>Where the request came from; null for emails and jobs. It is not stored.</summary>
+    public IPAddress? Address { get; init; }
+
+    /// <summary>The request's <c>User-Agent</c>.</summary>
+    public string? Browser { get; init; }
 
     /// <summary>The giver acts in the name of a person.</summary>
     public bool IsDelegated { get; init; }

@@ -40,7 +40,7 @@ internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, Topic
         var isRescheduled = closesAt?.ToUnixTimeMilliseconds() != last?.ClosesAt?.ToUnixTimeMilliseconds();
         if (!isReworded && !isRescheduled)
             return await writes.WriteAsync(Write.Nothing);
-        if (isReworded && await review.ReviewEditAsync(user, before?.Text ?? "", wording.Text, cancel) is { } refused)
+        if (isReworded && await review.ReviewEditAsync(user, before?.Text ?? "", wording.Text, cancel, new(post.Topic)) is { } refused)
             return refused with { Errors = [("choices", refused.Reason)] };
         return await WriteAsync(user, post, Changed, Rows);
 

@@ -72,7 +72,7 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
         var taken = table.Of(topic.Id).Where(tag => !names.Exists(name => name.Id == tag.Name.Id)).Select(tag => tag.Row).ToList();
         if (added.Count + taken.Count == 0)
             return await writes.WriteAsync(Write.Nothing);
-        if (added.Count > 0 && await review.ReviewEditAsync(user, "", string.Join(", ", added), cancel) is { } refused)
+        if (added.Count > 0 && await review.ReviewEditAsync(user, "", string.Join(", ", added), cancel, new(topic.Id)) is { } refused)
             return refused with { Errors = [(Field, refused.Reason)] };
         return await writes.WriteAsync(
             new(next =>

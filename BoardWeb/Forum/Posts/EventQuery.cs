@@ -29,7 +29,7 @@ internal sealed record EventQuery(string Event, string Post, string Rows, string
 
     private static readonly string IsPublished = $"""
         e.node = @origin AND NOT EXISTS ({Reviews} AND d.subject_id = e.id AND {Approval.IsFirst("d")})
-          AND NOT (EXISTS ({Reviews} AND d.subject_id = e.topic_id) AND {FirstPost.Is("e")})
+          AND NOT (EXISTS ({Reviews} AND d.subject_id = e.topic_id AND {Approval.IsFirst("d")}) AND {FirstPost.Is("e")})
         """;
 
     private static readonly PostSql Told = new(Viewer.Guest, PostFacts.Absence, "told");

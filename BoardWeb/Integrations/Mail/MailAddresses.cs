@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Accounts.Screening;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
@@ -35,6 +36,7 @@ public sealed class MailAddresses(
     MailChoices choices,
     Admission admission,
     BlockedIdentities blocked,
+    SignUpScreening screening,
     TimeProvider time
 )
 {
@@ -91,6 +93,8 @@ public sealed class MailAddresses(
     {
         if (await blocked.HasAddressAsync(address, account, cancel))
             return T["Entry.AddressBlocked"];
+        if (await screening.FaultOfLaterAsync(account, address, cancel) is { } fault)
+            return fault;
         return await MayAskAsync(account, address, cancel) ? null : T["MailAskedTooOften", MailRules.MaxConfirmations];
     }
 

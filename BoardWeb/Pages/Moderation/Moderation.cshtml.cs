@@ -6,6 +6,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Moderation.Spam;
 using Connect.BoardWeb.Publishing;
 using Microsoft.AspNetCore.Html;
 using Microsoft.AspNetCore.Mvc;
@@ -29,10 +30,20 @@ public sealed class ModerationModel(
     /// <summary>The maximum number of listed people that wait for approval.</summary>
     private const int MaxNewPeople = 200;
 
+    /// <summary>So many held posts of a wave are also shown whole. All of them would push other posts out of the queue.</summary>
+    private const int ShownOfWave = 2;
+
+    /// <summary>The length of a text in the list of a wave, in characters.</summary>
+    private const int BeginningLength = 1000;
+
+    public IReadOnlyList<Wave> Waves { get; private set; } = [];
+
     /// <summary>The decisions with which new people became readers until a moderator approves them, oldest first.</summary>
     public IReadOnlyList<Decision> NewPeople { get; private set; } = [];
 
     public IReadOnlyList<HeldPost> Waiting { get; private set; } = [];
+
+    public IReadOnlyList<HeldPost> HeldByReports { get; private set; } = [];
 
     public IReadOnlyList<(PostView Post, IReadOnlyList<Report> Reports)> Queue { get; private set; } = [];
 
@@ -48,6 +59,9 @@ public sealed class ModerationModel(
     public static IHtmlContent LinkTo(Decision application) =>
         new HtmlFormattableString("<a href=\"/u/{0}#approve\" dir=\"auto\">{1}</a>", application.Subject, application.By);
 
+    /// <summary>As it was typed, so that the addresses of links show.</summary>
+    public static string BeginningOf(PostView post) => UserText.Cut(UserText.OneLine(post.Body), BeginningLength);
+
     /// <summary>The copy as plain text; null if the queue shows all of it anyway.</summary>
     /// <param name="title">The present one of the topic.</param>
     public static string? TextOf(ReportedPost copy, PostView post, string? title) =>
@@ -59,17 +73,35 @@ public sealed class ModerationModel(
 
     public Task<IActionResult> OnPostSelectionAsync(CancellationToken cancel) => ActAsync(cancel);
 
+    /// <summary>Acts on the selected posts of a wave. Its public posts need no approval.</summary>
+    public async Task<IActionResult> OnPostWaveAsync(CancellationToken cancel)
+    {
+        if (Act == SelectionAction.Approve && Selected.Count <= Wave.MaxListed)
+            Selected = [.. (await posts.FindAsync(Selected, User, cancel)).Values.Where(post => post.IsHeld).Select(post => post.Id)];
+        return await ActAsync(cancel, Wave.MaxListed);
+    }
+
     protected override async Task<bool> LoadAsync(CancellationToken cancel)
     {
         var applicants = (await backlog.CurrentAsync(User, cancel)).Applicants.MayInclude("d.subject_id");
         NewPeople = await database.ReadAsync(c => decisions.ReadersByChoice(c, applicants, MaxNewPeople), cancel);
         Waiting = await approvals.ListAsync(User, cancel);
+        if (Waiting.Count > 0)
+            Waves = await HttpContext.RequestServices.GetRequiredService<Waves>().FindAsync(User, cancel);
+        List<Guid> folded = [.. Waves.SelectMany(wave => wave.Held.Skip(ShownOfWave))];
+        if (folded.Count > 0)
+            Waiting = await approvals.ListAsync(User, cancel, folded);
         var open = (await reports.OpenAsync(User, cancel)).GroupBy(r => r.Post).ToList();
         var found = await posts.FindAsync([.. open.Select(g => g.Key)], User, cancel);
         // A report can arrive before its post.
         Topics = (await topics.FindAsync([.. found.Values.Select(p => p.Topic).Distinct()], User, cancel)).ToDictionary(t => t.Id);
         Queue = [.. open.Where(g => found.ContainsKey(g.Key)).Select(g => (found[g.Key], (IReadOnlyList<Report>)[.. g]))];
         Copies = await copies.OfAsync([.. Queue.SelectMany(item => item.Reports, (_, report) => report.Id)], cancel);
+        // A post that its reports have held is listed once, with them.
+        HeldByReports =
+        [
+            .. Waiting.Where(held => Queue.Any(item => item.Post.Id == held.Post.Id) && held.Post.Approval?.Value == Approval.OfReports),
+        ];
         Actions =
         [
             .. Waiting.Count > 0 ? new[] { SelectionAction.Approve, SelectionAction.Reject } : [],

@@ -22,8 +22,14 @@ public sealed class ReportModel(PostReader posts, Reports reports, ReadAccess ac
 
     public void OnGet(string? done) => IsReported = done is not null;
 
-    public async Task<IActionResult> OnPostAsync(CancellationToken cancel) =>
-        Written($"/p/{Post.Id}/report?done=1", await reports.ReportAsync(User, Post, Reason, cancel));
+    public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
+    {
+        var outcome = await reports.ReportAsync(User, Post, Reason, cancel);
+        // The report can have held the post, and then this page is gone.
+        return outcome.Result is { } result && await posts.FindAsync(Post.Id, User, cancel) is null
+            ? Written("/", result, Confirmation.ReportHeld)
+            : Written($"/p/{Post.Id}/report?done=1", outcome);
+    }
 
     protected override async Task<bool> FindAsync(CancellationToken cancel)
     {

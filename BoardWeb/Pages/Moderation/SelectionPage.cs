@@ -87,11 +87,11 @@ public abstract class SelectionPage : BoardPage
     /// <summary>Reads the list; false if it does not exist.</summary>
     protected abstract Task<bool> LoadAsync(CancellationToken cancel);
 
-    protected async Task<IActionResult> ActAsync(CancellationToken cancel)
+    protected async Task<IActionResult> ActAsync(CancellationToken cancel, int maxIds = Selections.MaxIds)
     {
         var services = HttpContext.RequestServices;
         var channel = To is { } id ? await services.GetRequiredService<ChannelReader>().FindAsync(id, User, cancel) : null;
-        var selection = new Selection(Act, Selected, Reason, channel?.Id, AllowMoreReaders);
+        var selection = new Selection(Act, Selected, Reason, channel?.Id, AllowMoreReaders) { MaxIds = maxIds };
         return await AnswerAsync(await services.GetRequiredService<Selections>().ActAsync(User, selection, cancel), cancel);
     }
 

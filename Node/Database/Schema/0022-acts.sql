@@ -89,6 +89,15 @@ CREATE TABLE IF NOT EXISTS invitation_mail (    -- one row asks for the email of
   KEY by_origin (node, id)                      -- for the change feed
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
+CREATE TABLE IF NOT EXISTS sign_up (            -- an account that a person created without an invitation
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  account_id BINARY(16) NOT NULL,
+  network INT NOT NULL,                         -- 16 bits of a hash of the client's address; 0 while the rules against spam are off
+  verdict INT NOT NULL,                         -- of StopForumSpam: 0 not listed or not asked, 1 listed, 2 no answer
+  KEY by_account (account_id, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
 CREATE TABLE IF NOT EXISTS held_grant (         -- of each act the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,

@@ -22,6 +22,7 @@ internal sealed partial class Rights
             "post" => OnPost(subject, property, value),
             "file" => property == "hidden" && HidesOrShows(subject, value),
             "invitation" => property == "invitation-used" ? UsedInvitation() is not null : Me.IsStaff,
+            _ when property == "board-block" => Me.Administers,
             _ when id == BoardState.Board => property == "board-invitations" ? Me.IsStaff : Me.Administers,
             _ when step.After.Groups.Contains(id) => OnGroup(id, property, value),
             _ => property is "word" or "tag-renamed" or "tag-removed" or "tag-undone" && Me.IsStaff,

@@ -87,6 +87,7 @@ internal sealed partial class Rights(Step step)
             "document" => ChangesDocument(row),
             "document_parent" => Me.Writes || Me.Collection is not null,
             "hook" or "hook_option" or "hook_delivery" or "announcement" or "appearance_text" or "board_text" => Me.Administers,
+            "sign_up" => step.Creates("account", row["account_id"]),
             "held_grant" => Me.Administers || row["state"] == "discarded", // by the board, once another row has replaced the grant
             // The board itself ends what a closed account has left, and discards replaced grants.
             "act" when row["account_id"] == "" && row["gives"] == "0" && State.Accounts.Exists(Closes) => true,

@@ -1,0 +1,101 @@
+using Connect.BoardWeb.Accounts.Screening;
+using Connect.BoardWeb.Moderation.Spam;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Moderation.Spam;
+
+public sealed class RepetitionTests(ITestOutputHelper output)
+{
+    private const string Question = "Which varnish protects an oak table against sunlight, rain and red wine through several winters?";
+
+    private readonly Replay _board = new();
+    private readonly Advertisements _ads = new(1);
+
+    public static TheoryData<string> Tricks => [.. Advertisements.Tricks];
+
+    [Theory, MemberData(nameof(Tricks))]
+    public void At_most_five_of_200_variations_pass_and_all_are_one_wave(string trick) =>
+        Assert.All(Advertisements.Templates.Keys, template =>
+        {
+            var board = new Replay();
+            Assert.InRange(Enumerable.Range(0, 200).Count(_ => !board.Holds(_ads.Next(template, trick))), 1, 5);
+            Assert.False(board.Holds(Question));
+            Assert.Equal(200, Assert.Single(WaveGroups.In(board.Recent)).Count);
+        });
+
+    [Theory]
+    [InlineData("Thanks!")]
+    [InlineData("Thank you very much, that solved my problem. It works perfectly now!")]
+    [InlineData("Hello everyone, I am new here and looking forward to learning from you all.")]
+    [InlineData("Vielen Dank für die schnelle Antwort, das hat mir sehr geholfen.")]
+    [InlineData("ありがとうございます。よろしくお願いします。")]
+    [InlineData("See https://board.example/rules and http://127.0.0.1:8080/")]
+    [InlineData("https://github.com/NOISE/NOISE and https://www.youtube.com/watch?v=NOISE")]
+    [InlineData($"> {Question}\n\nGood question, thanks!")]
+    public void Many_newcomers_can_write_this(string text)
+    {
+        _board.Add(Question, Trust.Newcomer, "oak");
+        for (var i = 0; i < 30; i++)
+            Assert.False(_board.Holds(text.Replace("NOISE", _ads.Noise(1), StringComparison.Ordinal), topic: "oak"));
+    }
+
+    [Fact]
+    public void A_link_counts_in_any_text_unless_a_member_has_brought_it_up()
+    {
+        _board.Add("Read https://manual.example/start", Trust.Member);
+        Assert.Equal(30, Passing(() => $"{_ads.Noise(20)} https://manual.example/{_ads.Noise(1)}"));
+        Assert.Equal(2, Passing(() => $"{_ads.Noise(20)} https://shop.example/{_ads.Noise(1)}"));
+        _board.Add("Never open shop.example", Trust.Member);
+        Assert.Equal(0, Passing(() => $"{_ads.Noise(20)} https://shop.example/"));
+    }
+
+    [Fact]
+    public void A_class_shares_texts_or_links_but_no_advertisement()
+    {
+        Assert.Equal(30, Passing(() => Question, network: 1));
+        Assert.Equal(30, Passing(() => $"{_ads.Noise(5)} https://school.example/", network: 2));
+        Assert.InRange(Passing(() => _ads.Next("essays", "one-site"), network: 3), 1, 5);
+    }
+
+    [Fact]
+    public void One_account_cannot_repeat_an_advertisement_without_end() =>
+        Assert.Equal(3, Enumerable.Range(0, 30).Count(_ => !_board.Holds($"{Question} https://shop.example/", "ann")));
+
+    [Fact]
+    public void An_approved_text_does_not_carry_an_advertisement()
+    {
+        _board.Add(Question, Trust.Approved);
+        Assert.Equal(30, Passing(() => Question));
+        Assert.InRange(Passing(() => $"{Question} {_ads.Next("essays", "many-sites")}"), 1, 5);
+    }
+
+    [Theory]
+    [InlineData("*.Bücher.example.", "xn--bcher-kva.example")]
+    [InlineData("192.0.2.77/25", "192.0.2.0/25")]
+    [InlineData("::ffff:192.0.2.1", "192.0.2.1/32")]
+    [InlineData("2001:DB8::1", "2001:db8::/64")]
+    [InlineData("ann@example.org", null)]
+    [InlineData("0.0.0.0/0", null)]
+    [InlineData("192.0.2.010", null)]
+    [InlineData("192.0.2.0/33", null)]
+    public void A_block_has_one_stored_form(string typed, string? stored) => Assert.Equal(stored, BlockEntry.Of(typed));
+
+    [Fact, Trait("Run", "all")]
+    public void At_most_one_percent_of_a_mailing_list_is_held()
+    {
+        var mbox = Environment.GetEnvironmentVariable("CONNECT_MAILING_LIST");
+        Assert.SkipWhen(mbox is null, "CONNECT_MAILING_LIST names no mbox file.");
+        var (mails, held, oldest) = (Replay.MailsIn(mbox!), 0, 0);
+        foreach (var (at, author, topic, text) in mails)
+        {
+            for (; (at - mails[oldest].At).TotalDays > RecentSamples.Days || _board.Recent.Count > RecentSamples.MaxPosts; oldest++)
+                _board.Recent.RemoveAt(0);
+            held += _board.Holds(text, author, topic) ? 1 : 0;
+        }
+        output.WriteLine($"{held} of {mails.Count} posts were held.");
+        Assert.NotEmpty(mails);
+        Assert.InRange(held, 0, mails.Count / 100);
+    }
+
+    private int Passing(Func<string> text, int network = 0) => Enumerable.Range(0, 30).Count(_ => !_board.Holds(text(), network: network));
+}

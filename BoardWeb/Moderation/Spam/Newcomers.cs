@@ -1,0 +1,29 @@
+using Connect.BoardWeb.Accounts.Screening;
+using Connect.BoardWeb.Data.Rows;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Moderation.Spam;
+
+/// <summary>Says to whom the rules against spam apply: people who have signed up by themselves, for their first days and posts.</summary>
+public sealed class Newcomers(SignUps signUps, NewMembers members, RowDates dates, TimeProvider time)
+{
+    public const int Days = 14,
+        Posts = 3;
+
+    /// <summary>The sign-up of a newcomer; null for everybody else.</summary>
+    /// <param name="post">Their age counts at the time of this post; null for now.</param>
+    public async ValueTask<SignUp?> FindAsync(Guid account, Guid? post, CancellationToken cancel) =>
+        await signUps.OfAsync(account, cancel) is { } signUp
+        && (IsYoung(account, post) || !await members.HasPublishedAsync(account, Posts, cancel))
+            ? signUp
+            : null;
+
+    /// <summary>Saves a query for each of these accounts.</summary>
+    public Task PrepareAsync(IEnumerable<Guid> accounts, CancellationToken cancel) => signUps.OfAsync(accounts, cancel);
+
+    public async Task<bool> IsLongStandingAsync(Guid account, CancellationToken cancel) =>
+        !IsYoung(account, null) && await FindAsync(account, null, cancel) is null;
+
+    private bool IsYoung(Guid account, Guid? post) =>
+        (post is { } id ? Uuid7.TimeOf(id) : time.GetUtcNow()) - Uuid7.TimeOf(dates.Of(account)) < TimeSpan.FromDays(Days);
+}

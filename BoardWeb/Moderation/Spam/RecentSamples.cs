@@ -1,0 +1,97 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Database;
+using Connect.Node.Settings;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Moderation.Spam;
+
+/// <summary>The recent posts in the places that every member can read. Nothing is read until a newcomer writes.</summary>
+public sealed class RecentSamples(
+    BoardDatabase database,
+    DecisionReader decisions,
+    TopicDirectory directory,
+    Newcomers newcomers,
+    Versions versions,
+    NodeSettings node,
+    TimeProvider time
+)
+{
+    /// <summary>They limit the work for each post of a newcomer.</summary>
+    public const int MaxPosts = 5000,
+        Days = 30;
+
+    /// <summary>The number of texts in one query.</summary>
+    private const int AtOnce = 200;
+
+    /// <summary>A member who is named nowhere.</summary>
+    internal static readonly Viewer AnyMember = new(null, IsMember: true, IsModerator: false);
+
+    private readonly Cache<(Guid Id, Guid Topic, Guid Author), Sample?> _known = new(2 * MaxPosts, versions, (post, _) =>
+        versions.OfAny([post.Id, post.Topic, post.Author], CoreTables.Decision, CoreTables.PostRevision)
+    );
+
+    public TextPrint PrintOf(string? title, string body) =>
+        TextPrint.Of(
+            $"{title}\n{body}",
+            Uri.TryCreate(node.Web.PublicUrl is [_, ..] own ? own : node.Web.Url, UriKind.Absolute, out var url) ? url.Host : ""
+        );
+
+    /// <summary>Oldest first.</summary>
+    public async Task<List<Sample>> ReadAsync(CancellationToken cancel)
+    {
+        var now = time.GetUtcNow();
+        var (first, last) = (Uuid7.LowestAt(now.AddDays(-Days)), Uuid7.Horizon(now));
+        var posts = await database.ReadAsync(c => ComparedPosts.Between(c, first, last, MaxPosts), cancel);
+        var topics = await directory.CurrentAsync(cancel);
+        var closed = topics.ChannelsClosedTo(AnyMember).Append(Conversations.Channel).ToHashSet();
+        var samples = new List<Sample>();
+        foreach (var some in posts.Where(post => IsOpen(topics.ShownEntryOf(Viewer.Staff, post.Topic))).Chunk(AtOnce))
+        {
+            var found = await _known.GetAllAsync(some, LoadAsync, cancel);
+            samples.AddRange(some.Select(post => found.GetValueOrDefault(post)).OfType<Sample>());
+        }
+        return samples;
+
+        bool IsOpen(TopicEntry? topic) => topic is not null && topic.Audience.Includes(AnyMember) && !closed.Contains(topic.Channel);
+    }
+
+    /// <summary>Null if the post says nothing about spam.</summary>
+    private static Trust? TrustOf(ComparedPost post, bool isOfNewcomer, bool isHidden) =>
+        post.Review switch
+        {
+            { Length: > 0 } value when !Approval.IsOfReview(value) => null,
+            _ when post.IsDeleted || post.IsRemoved || isHidden || post.Review == Approval.Rejected => isOfNewcomer ? Trust.Gone : null,
+            null => isOfNewcomer ? Trust.Newcomer : Trust.Member,
+            Approval.Approved => Trust.Approved,
+            _ => isOfNewcomer ? Trust.Held : null,
+        };
+
+    private async Task<Dictionary<(Guid Id, Guid Topic, Guid Author), Sample?>> LoadAsync(List<(Guid Id, Guid Topic, Guid Author)> wanted)
+    {
+        var posts = await database.ReadAsync(c => ComparedPosts.Read(c, decisions, [.. wanted.Select(post => post.Id)]));
+        await newcomers.PrepareAsync(wanted.Select(post => post.Author).Distinct(), CancellationToken.None);
+        var samples = wanted.ToDictionary(key => key, _ => (Sample?)null);
+        foreach (var key in wanted.Where(key => posts.ContainsKey(key.Id)))
+        {
+            var (post, topic) = (posts[key.Id], directory.Known.ShownEntryOf(Viewer.Staff, key.Topic));
+            var signUp = await newcomers.FindAsync(key.Author, key.Id, CancellationToken.None);
+            // Closing an account erases its sign-up, which must not make its posts trusted.
+            if (TrustOf(post, signUp is not null || post.HasClosedAuthor, topic?.Hidden != false) is not { } trust)
+                continue;
+            var print = PrintOf(post.OpensTopic ? topic?.Title : null, post.Body);
+            samples[key] = new(key.Id, key.Topic, key.Author, signUp?.Network ?? 0, print, trust)
+            {
+                IsSecret =
+                    trust != Trust.Approved
+                    && post.FirstReview is not (null or Approval.OfRepeatedText or Approval.OfRepeatedLink or Approval.OfReports),
+            };
+        }
+        return samples;
+    }
+}
