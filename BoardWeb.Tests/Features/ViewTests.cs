@@ -33,7 +33,7 @@ public sealed class ViewTests(MariaDbStage ring, MySqlStage mysql)
 
         async Task AssertShownAsync(string? text)
         {
-            await ring.StepAsync();
+            await ring.A.SumViewsAsync();
             foreach (var reader in new[] { ann.Browser, ann.Browser, guest })
                 Assert.Equal(text, (await reader.GoAsync($"/t/{topic}")).QuerySelector("#figures")?.TextContent);
         }
@@ -191,7 +191,7 @@ public sealed class ViewTests(MariaDbStage ring, MySqlStage mysql)
         using var admin = stage.Admin(stage.A);
         using var body = new StringContent(string.Join('\n', lines), null, "application/jsonl");
         (await admin.PostAsync("/api/v1/import", body)).EnsureSuccessStatusCode();
-        await stage.StepAsync();
+        await stage.A.SumViewsAsync();
     }
 
     private Task<List<int>> RowsAsync(Guid topic) =>

@@ -1,4 +1,5 @@
 using System.Net;
+using Connect.BoardWeb.Features.Views;
 
 namespace Connect.BoardWeb.Tests.Stage;
 
@@ -37,6 +38,14 @@ public static class Viewing
     {
         await node.ReadyAsync();
         await node.RunJobAsync("views");
+        await node.SumViewsAsync();
+    }
+
+    /// <summary>The browsers of other tests can have opened more topics than one step of the feed reads.</summary>
+    public static async Task SumViewsAsync(this BoardNode node)
+    {
         await node.StepAsync();
+        var job = node.Service<ViewDirectory>().Jobs.Single();
+        await Wait.UntilAsync(async () => await job.Run(default) is null, "all views are added up");
     }
 }

@@ -74,7 +74,17 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         Assert.Empty(
             exported
                 .Select(TypeOf)
-                .Except([.. filled, "accepted-answer", "groupMember", "idea-vote", "poll", "topic-tag", "topic-template", "vote"])
+                .Except([
+                    .. filled,
+                    "accepted-answer",
+                    "groupMember",
+                    "idea-vote",
+                    "poll",
+                    "topic-tag",
+                    "topic-template",
+                    "topic-views",
+                    "vote",
+                ])
         );
         var secrets = await stage.SqlAsync(c =>
             c.Query<string>("SELECT password_hash FROM login_key WHERE password_hash <> '' UNION ALL SELECT HEX(token_hash) FROM api_token")
