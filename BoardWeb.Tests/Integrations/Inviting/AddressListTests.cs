@@ -58,5 +58,9 @@ public sealed class AddressListTests
     }
 
     [Fact]
+    public void A_stray_zero_in_a_file_is_passed_over() =>
+        Assert.Equal(["ann@a.example"], AddressList.Of(AddressList.TextOf([.. "Name,Email\nA\0nn,ann@a.example"u8])!).Addresses);
+
+    [Fact]
     public void A_workbook_is_no_text() => Assert.Null(AddressList.TextOf([.. "PK\u0003\u0004\u0014\0\0\0"u8]));
 }

@@ -43,7 +43,8 @@ public sealed record AddressList(IReadOnlyList<ListEntry> Entries, string? Colum
             [0xFE, 0xFF, ..] or [0, > 0, 0, > 0, ..] => Encoding.BigEndianUnicode.GetString(file),
             _ => MailCharset.Decode(file, null),
         };
-        return text.Contains('\0') || text.StartsWith("%PDF", StringComparison.Ordinal) ? null : text;
+        // Exports of databases can have a stray zero. In compressed files, every 256th byte is one.
+        return text.AsSpan().Count('\0') > 1 + (text.Length / 1000) || text.StartsWith("%PDF", StringComparison.Ordinal) ? null : text;
     }
 
     public static AddressList Of(string text)
