@@ -39,8 +39,7 @@ public sealed partial class BrowserTests
         var channel = (await forms.GoAsync("/admin/newcomers")).QuerySelector("[name=Followed]")!.GetAttribute("value")!;
         await forms.SendAsync("#channels", ("Followed", channel));
         await forms.SendAsync("#consent");
-        await VisitAsync(page, "/admin/newcomers");
-        await SendFormAsync(page, "form#message", ("Body", "Good to have you here. **Say hello** in General."));
+        await forms.SendAsync("#message", ("Body", "Good to have you here. **Say hello** in General."));
         await InspectAsync("/admin/newcomers");
 
         await VisitAsync(page, "/admin/invitations/list");

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Tests.Access;
 using Connect.BoardWeb.Tests.Accounts;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Demo;
+using Connect.Node.Decisions;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Xunit;
@@ -46,6 +47,7 @@ public sealed class FirstDaysTests : IAsyncLifetime
         );
         await OneServerIsNoWarningAsync();
         await MenuIsShortAndLeadsEverywhereAsync();
+        await AnUpgradeBringsNoFinishedListBackAsync();
     }
 
     [Fact, Trait("Run", "all")]
@@ -145,6 +147,19 @@ public sealed class FirstDaysTests : IAsyncLifetime
         );
         Assert.Equal(["/admin/channels"], await LinksAsync("/c/general/settings", ".sections [aria-current]"));
         Assert.Equal(["/admin/mail"], await LinksAsync("/admin/inbox", ".sections [aria-current]"));
+    }
+
+    /// <summary>One page was enough for earlier releases.</summary>
+    private async Task AnUpgradeBringsNoFinishedListBackAsync()
+    {
+        await _board.SetAsync(AppearanceKinds.Name, "Club");
+        await _board.SetAsync(AppearanceKinds.Welcome, "Hello");
+        await _board.SetAsync(AppearanceKinds.Logo, $"/f/{Guid.CreateVersion7()}/logo.png");
+        await _owner.GoAsync("/admin/pages/edit?of=imprint");
+        await _owner.SendAsync("#page", ("Body", "Olga"));
+        Assert.Empty(await LinksAsync("/", ".first-steps li:not(.done) a"));
+        await _board.SetAsync(EntryKinds.Founded, "1");
+        Assert.Contains("/admin/pages", await LinksAsync("/", ".first-steps li:not(.done) a"));
     }
 
     private Task<bool> NeedsCodeAsync() => _board.Node.Service<GuardedSettings>().NeedsCodeAsync(default);

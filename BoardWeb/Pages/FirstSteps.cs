@@ -51,6 +51,11 @@ public sealed class FirstStepChecks(
             ("/new-channel", T["FirstStep.Channels"], ownChannels > 1), // every board begins with one
             ("/admin/invitations", T["FirstStep.Invite"], await invitations.AnyWorksAsync(cancel)),
         ];
+        if (
+            !settings.IsFoundedNew
+            && await WereDoneEarlierAsync(settings, steps.Where(s => !s.IsDone).Select(s => s.Address), channels.Count, cancel)
+        )
+            return null;
         if (demo.IsPresent)
             steps.Insert(1, ("/admin/demo", T["Demo.Remove"], false));
         return steps.TrueForAll(step => step.IsDone) ? null : new(steps);
@@ -59,6 +64,25 @@ public sealed class FirstStepChecks(
     /// <summary>The user has a confirmed address, so reports and a reset of their password can reach them.</summary>
     public async Task<bool> HasAddressAsync(ClaimsPrincipal user, CancellationToken cancel) =>
         await addresses.InUseAsync(Identity.AccountOf(user)!.Value, cancel) is not null;
+
+    /// <summary>Earlier releases asked for less, and stored nothing when the list was finished. It must not come back.</summary>
+    private async Task<bool> WereDoneEarlierAsync(
+        BoardSettings settings,
+        IEnumerable<string> open,
+        int channels,
+        CancellationToken cancel
+    ) =>
+        open.All(step =>
+            step switch
+            {
+                "/admin/pages" => settings.HasPages,
+                "/admin/mail" => mail.IsSetUp || settings.Entry.Contact.Length > 0,
+                "/admin/sign-up" => settings.Entry.ConfirmsAddress,
+                "/new-channel" => channels > 1,
+                _ => step is "/account/mail" or "/admin/invitations" or "/admin/backups",
+            }
+        )
+        && (await accounts.NewestAsync(3, cancel)).Count > (settings.HasOwner ? 2 : 1);
 
     /// <summary>They can have any address, but guests must be able to read them.</summary>
     private static bool HasBothPages(BoardSettings settings) =>
