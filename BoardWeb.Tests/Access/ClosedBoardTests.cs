@@ -200,7 +200,7 @@ public sealed partial class ClosedBoardTests(AccessBoards boards) : IAsyncLifeti
 
     private BoardSettings Current => _board.Node.Service<BoardSettingsReader>().Current;
 
-    private static async Task<bool> ArrivesAsync(StreamReader stream, string text)
+    internal static async Task<bool> ArrivesAsync(StreamReader stream, string text)
     {
         using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         try

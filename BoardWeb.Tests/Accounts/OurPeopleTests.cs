@@ -6,6 +6,7 @@ using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Inbox;
 using Connect.BoardWeb.Integrations.Mail;
+using Connect.BoardWeb.Tests.Access;
 using Connect.BoardWeb.Tests.Compatibility;
 using Connect.BoardWeb.Tests.Groups;
 using Connect.BoardWeb.Tests.Integrations.Inbox;
@@ -240,7 +241,7 @@ public sealed class OurPeopleTests(OrganizationStage stage) : IClassFixture<Orga
         var owner = stage.Person(node: mixed).Browser;
         await owner.SignInAsync("administrator", Ring.Token);
         await owner.GoAsync(Page);
-        Has(await owner.SendAsync("#try-acme", ("Accepted", "acme.example")), "upgrade");
+        Has(await owner.SendAsync("#try-acme", ("Accepted", "acme.example")), "Upgrade them first");
         await stage.RequireAsync();
         var used = await Ring.SqlAsync(RestrictionKind.UsedOn);
         Assert.Contains("rules for sign-in providers", RestrictionKind.Loss(used, 21));
@@ -309,9 +310,10 @@ public sealed class OurPeopleTests(OrganizationStage stage) : IClassFixture<Orga
         using var session = on.Ring.B.Client();
         session.DefaultRequestHeaders.Add("Cookie", $"connect={ann.Browser.Cookie("connect")}");
         using var live = (await session.GetAsync($"/t/{topic}/live", HttpCompletionOption.ResponseHeadersRead)).EnsureSuccessStatusCode();
+        using var stream = new StreamReader(await live.Content.ReadAsStreamAsync());
         await on.AfterAsync(48);
         await calls.CallAsync($"POST topics/{topic}/posts", new { body = $"{called.Mention} Meanwhile" });
-        Assert.DoesNotContain("Meanwhile", await live.Content.ReadAsStringAsync().WaitAsync(Wait.Deadline));
+        Assert.False(await ClosedBoardTests.ArrivesAsync(stream, "Meanwhile"));
         await AssertAccessAsync(false);
 
         await ann.EnterAsync();
