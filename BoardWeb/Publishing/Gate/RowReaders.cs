@@ -122,7 +122,7 @@ public sealed class RowReaders(
         if ((await channels.AllAsync(Viewer.Staff, default)).FindAll(c => c.Rules.Read.Named.Contains(id)) is [_, ..] read)
             effects.Add(T["Ours.AskMapReads", string.Join(", ", read.Select(channel => channel.FullTitle))]);
         if (await readers.ModeratedByAsync(id, default) is { } moderated)
-            effects.Add(T["Ours.AskMapModerates", moderated]);
+            effects.Add(T["Ours.AskMapModeration", moderated]);
         return MoreReaders.OfRights(string.Join(' ', effects));
     }
 
