@@ -202,8 +202,14 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
         using var answered = await answer;
         Assert.Equal(HttpStatusCode.OK, answered.StatusCode);
 
-        await patient.CutAsync(TimeSpan.Zero, Cancel);
-        await EndsAsync(stream);
+        // Like the daemon: nothing is cut in a moment in which the other node has missed a check too.
+        var ended = EndsAsync(stream);
+        await Until(async () =>
+        {
+            await patient.CutAsync(TimeSpan.Zero, Cancel);
+            return ended.IsCompleted;
+        });
+        await ended;
     }
 
     /// <summary>The kernel would hold each event back for 200 ms. One fast event is proof, so a busy machine does not matter.</summary>

@@ -61,7 +61,8 @@ public interface ILoadBalancer
 
     /// <summary>Closes connections to nodes that get no traffic. Their requests might never get an answer.</summary>
     /// <param name="limit">How long a node may still answer requests that it had before. If it does not answer the load balancer's health
-    /// check and another node is ready, its connections are closed at once.</param>
+    /// check and another node is ready, its connections are closed at once, apart from
+    /// <see cref="HaproxyRuntime.WaitsForSlowNodes"/>.</param>
     /// <param name="cancel">Ends the call.</param>
     /// <exception cref="LoadBalancerException">The load balancer cannot be reached.</exception>
     Task CutAsync(TimeSpan limit, CancellationToken cancel = default);
