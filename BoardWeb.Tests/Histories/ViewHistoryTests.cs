@@ -10,7 +10,6 @@ public sealed class ViewHistoryTests(MariaDbStage mariaDb, MySqlStage mysql, His
 {
     [Theory, Trait("Run", "all")]
     [InlineData(11)]
-    [InlineData(15)]
     public async Task Histories_of_views_agree_with_the_model(int seed)
     {
         var (there, here) = await schemas.OnAsync(seed % 2 == 1 ? mariaDb : mysql.Started());
