@@ -154,7 +154,7 @@ public sealed class IdeaTests(MariaDbStage ring)
 
         await RewindAsync(ada, eve);
         Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);
-        await ada.Browser.SendAsync("main form");
+        await ada.Browser.SendAsync("#more-readers", ("AllowMoreReaders", "true"));
         Assert.Equal(before, $"{await ada.CallAsync($"GET topics/{topic}/idea")}");
         Assert.Equal("For staff", $"{(await ada.CallAsync($"GET channels/{slug}/template"))["body"]}");
     }

@@ -99,6 +99,33 @@ public sealed class SharedPostTests(MariaDbStage ring)
             (await reader.ListAsync($"posts/{post}/revisions", "body")).Except([""]).Order();
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_newcomer_can_correct_a_list_of_links_but_neither_add_one_nor_edit_without_end()
+    {
+        await using var board = await BoardNode.StartAsync(ring.Server, "n8", s => s.Posts.NewMembers = new()
+            {
+                Days = 1,
+                Links = 0,
+                PostsPerHour = 2,
+            });
+        await board.ReadyAsync();
+        using var ann = await TestAccount.NewAsync(ring, board);
+        using var ben = await TestAccount.NewAsync(ring, board);
+        var post = await ann.ReplyAsync((await ann.TopicAsync("general", "Tea")).Topic, "Wirte to [us](mailto:a@tea.example)");
+        await ann.CallAsync($"PUT posts/{post}/shared");
+
+        Assert.Equal(HttpStatusCode.OK, await EditAsync(""));
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, await EditAsync(" or [me](mailto:b@tea.example)"));
+        Assert.Equal(HttpStatusCode.TooManyRequests, await EditAsync(" today"));
+
+        async Task<HttpStatusCode> EditAsync(string end)
+        {
+            await ben.Browser.GoAsync($"/p/{post}");
+            await ben.Browser.SendAsync("#edit", ("Body", $"Write to [us](mailto:a@tea.example){end}"));
+            return ben.Browser.Status;
+        }
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -62,14 +62,15 @@ public sealed partial class NewMembers : IDisposable
     /// Why a member cannot post this now; null if it is allowed. Each call for a new post counts towards the hourly limit.
     /// </summary>
     /// <param name="isNew">False for an edit that mentions no further people.</param>
-    public async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, string body, bool isNew, CancellationToken cancel)
+    /// <param name="before">The text that is edited, or an empty one. In a shared post, others can have exceeded these limits.</param>
+    public async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, string before, string body, bool isNew, CancellationToken cancel)
     {
         var limits = Limits;
         if (await UntilAsync(user, cancel) is not { } until)
             return null;
-        if (LinksIn(body) is var links && links > limits.Links)
+        if (LinksIn(body) is var links && links > limits.Links && links > LinksIn(before))
             return Refusal.OfBody(T["NewMemberLinks", AtMost("Links", limits.Links), links, until]);
-        if (MarkdownText.MentionsIn(body).Count is var people && people > limits.Mentions)
+        if (MarkdownText.MentionsIn(body).Count is var people && people > limits.Mentions && people > MarkdownText.MentionsIn(before).Count)
             return Refusal.OfBody(T["NewMemberMentions", AtMost("People", limits.Mentions), people, until]);
         return isNew ? Count(user, "body", until) : null;
     }

@@ -79,7 +79,7 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
             return Refusal.OfBody(tooMany);
         // An edit that mentions further people notifies them as a new post does.
         var isNew = before is null || GroupMentions.AddedTo(before, body).Count > 0;
-        return await members.WhyNotAsync(user, body, isNew, cancel)
+        return await members.WhyNotAsync(user, before ?? "", body, isNew, cancel)
             ?? await mentions.WhyNotAsync(user, before ?? "", body, cancel)
             ?? quota.Add(user, body);
     }

@@ -55,7 +55,8 @@ public sealed class IdeaSidesTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await a.CallAsync($"PUT topics/{topic}/vote", null, sides.Member);
         await a.CallAsync($"PUT posts/{post}/shared");
 
-        var export = new StringContent((await a.TryAsync("GET export")).Body, null, "application/jsonl");
+        // The first line names the ring, which both sides share.
+        var export = new StringContent((await a.TryAsync("GET export")).Body.Split('\n', 2)[1], null, "application/jsonl");
         var imported = await sides.B.Board.SendAsync(sides.Administrator, new(HttpMethod.Post, "/api/v1/import") { Content = export });
         Assert.False(imported.IsRefusal, imported.Body);
 
