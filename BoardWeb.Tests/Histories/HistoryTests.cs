@@ -31,6 +31,20 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
         Assert.True(await new History(there, here, seed) { Actions = actions }.RunAsync() > 0);
     }
 
+    [Theory, Trait("Run", "all")]
+    [InlineData(21)]
+    [InlineData(22)]
+    public async Task Histories_of_events_and_timers_agree_with_the_model(int seed)
+    {
+        var (there, here) = await schemas.OnAsync(seed % 2 == 1 ? mariaDb : mysql.Started());
+        var actions = UserAction.All.Where(action =>
+            action.RunAsync.Method.DeclaringType == typeof(EventActions)
+            || action.RunAsync.Method.DeclaringType == typeof(ModeratorActions)
+            || action.Name is nameof(BoardActions.CreateChannel) or nameof(PostActions.OpenTopic)
+        );
+        Assert.True(await new History(there, here, seed) { Actions = actions }.RunAsync() > 0);
+    }
+
     /// <summary><c>scripts/test --all histories</c> runs it.</summary>
     [Fact(Explicit = true), Trait("Part", "histories")]
     public async Task No_history_in_the_given_time_has_a_difference_or_a_leak()

@@ -46,7 +46,10 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
         var (plan, invalid) = body.Read(before, time.GetUtcNow());
         if (plan is null)
             return invalid!;
-        if (plan.Place != before?.Place && await review.ReviewEditAsync(user, before?.Place ?? "", plan.Place, cancel) is { } refused)
+        if (
+            plan.Place != before?.Place
+            && await review.ReviewEditAsync(user, before?.Place ?? "", plan.Place, cancel, new(post.Topic)) is { } refused
+        )
             return refused with { Errors = [("place", refused.Reason)] };
         return await WriteAsync(user, post, plan);
     }
