@@ -3,6 +3,8 @@
 set -euo pipefail
 
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
+# shellcheck source=scripts/dotnet-common.sh
+source "$root/scripts/dotnet-common.sh"
 worst=0 # the worst exit code so far: 3 (void) is worse than 1 (a target was missed)
 
 build() {

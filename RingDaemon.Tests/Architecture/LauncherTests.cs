@@ -73,10 +73,12 @@ public sealed class LauncherTests : IDisposable
     public async Task The_launcher_shows_progress_and_advisories_on_standard_error(int buildCode, string expected)
     {
         Copy("connect");
+        Copy("scripts/dotnet-common.sh");
         Write(
             "dotnet",
             $"""
             #!/bin/sh
+            [ "$1" != --list-sdks ] || exec echo 10.0.100
             [ "$1" = build ] || exec echo ran
             echo "/a/Node.csproj : warning NU1901: Package 'Flawed' has a vulnerability [$2]"
             echo "  Node -> /a/Node.dll"
@@ -90,7 +92,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Single(errors.Split('\n'), "connect: warning NU1901: Package 'Flawed' has a vulnerability");
     }
 
-    private void Copy(string name) => File.Copy(Path.Combine(Provenance.Repository, name), Path.Combine(_root, name));
+    private void Copy(string name) => Write(name, File.ReadAllText(Path.Combine(Provenance.Repository, name)));
 
     private void Write(string name, string text)
     {

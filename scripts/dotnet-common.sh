@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# Sourced by the scripts that need .NET. If the machine has no SDK 10, they use the one of scripts/get-dotnet, also if it is fetched later.
+
+have_dotnet() { [[ $'\n'$(dotnet --list-sdks 2>/dev/null) == *$'\n10.'* ]]; }
+
+if ! have_dotnet; then
+  export DOTNET_ROOT=${XDG_CACHE_HOME:-$HOME/.cache}/connect/dotnet/lib/dotnet
+  export PATH=$DOTNET_ROOT:$PATH DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false
+fi
