@@ -49,6 +49,27 @@ public sealed class MembershipHostTests : IAsyncLifetime
         await Until(() => Sees("n1", "n3") == Liveness.Left && Sees("n2", "n3") == Liveness.Left);
     }
 
+    [Fact]
+    public async Task Members_that_have_all_moved_find_each_other_among_their_peers()
+    {
+        await Found();
+        string[] names = ["n1", "n2", "n3"];
+        foreach (var name in names)
+            await Remove(name);
+        for (var i = 0; i < names.Length; i++)
+        {
+            _ports[i] = _range.Next();
+            await Start(names[i]);
+        }
+        string[] moved = [Url(1), Url(2), Url(3)];
+        await Until(() =>
+        {
+            foreach (var host in _hosts.Values)
+                host.LookAt([Url(4), .. moved]);
+            return AllAlive() && _hosts.Values.All(h => h.Current.Members.Select(m => m.Facts.DaemonUrl).ToHashSet().SetEquals(moved));
+        });
+    }
+
     /// <summary>Each daemon used to stop searching after the first answer, so a ring of five became one of three and one of two.</summary>
     [Fact]
     public async Task Two_groups_of_members_merge_into_one()

@@ -79,11 +79,12 @@ internal static class EnrollmentEndpoints
         );
     }
 
-    private static IResult Offer(StandingInvitation standing, PeerEnrollment enrollment, PeerOffer offer)
+    private static IResult Offer(StandingInvitation standing, PeerEnrollment enrollment, RingMembership membership, PeerOffer offer)
     {
         if (offer is not { Key.Length: ClusterKey.Length, Self.Hosts: not null, Invitation.SealedAuthorityKey: not null })
             return Results.Problem("key, self and invitation are required.", statusCode: 400);
         standing.Offer(offer);
+        membership.LookAmong(offer.Self.Hosts);
         return Results.Ok(enrollment.Describe(offer));
     }
 

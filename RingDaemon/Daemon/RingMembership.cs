@@ -22,6 +22,7 @@ public sealed class RingMembership(NodeSettings settings, IClusterKeys keys, IEx
     private readonly string[] _expected = [.. settings.Daemon.Join.Where(url => url != settings.Daemon.Url)];
     private MembershipHost? _host;
     private string[] _remembered = [];
+    private volatile string[] _peers = [];
     private MemberFacts? _said;
 
     public View Current => _host?.Current ?? Nobody;
@@ -52,6 +53,14 @@ public sealed class RingMembership(NodeSettings settings, IClusterKeys keys, IEx
             host.SetFacts(facts);
         else
             Begin(facts);
+    }
+
+    /// <summary>Looks for members among the peers of <c>connect run</c>. Unlike the seeds, they need not exist.</summary>
+    public void LookAmong(IEnumerable<string> hosts)
+    {
+        var own = new Uri(settings.Daemon.Url);
+        _peers = [.. hosts.Select(HostName.Parse).OfType<string>().Select(host => $"{own.Scheme}://{HostName.InUrl(host)}:{own.Port}")];
+        _host?.LookAt(_peers);
     }
 
     public void HardEvidence(string member, ulong incarnation, string why) => _host?.HardEvidence(member, incarnation, why);
@@ -95,6 +104,7 @@ public sealed class RingMembership(NodeSettings settings, IClusterKeys keys, IEx
         _host = host;
         host.Start();
         host.Join(_expected);
+        host.LookAt(_peers);
         _ = PumpAsync(host.Subscribe());
     }
 

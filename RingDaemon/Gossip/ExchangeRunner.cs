@@ -57,17 +57,26 @@ internal sealed class ExchangeRunner(
 
     /// <summary>Starts an exchange in the background. Does nothing if one with this member is running, or if there are too many: the core
     /// repeats the request.</summary>
-    public void Begin(ExchangeWith wanted)
+    public void Begin(ExchangeWith wanted) => Begin(wanted.Name, wanted.DaemonUrl, new(wanted.Name, wanted.Incarnation));
+
+    /// <summary>The same with an address that no known member has. Half of the exchanges stay free for the members.</summary>
+    public void Begin(string daemonUrl)
     {
-        if (_running.Count >= MaximumRunning || !_running.TryAdd(wanted.Name, true))
+        if (_running.Keys.Count(key => key.Contains('/')) < MaximumRunning / 2)
+            Begin(daemonUrl, daemonUrl, null);
+    }
+
+    private void Begin(string key, string daemonUrl, ExchangeRefused? ifRefused)
+    {
+        if (_running.Count >= MaximumRunning || !_running.TryAdd(key, true))
             return;
         _ = Task.Run(async () =>
         {
             try
             {
-                var answer = await Ask(wanted.DaemonUrl);
-                if (answer.Refused)
-                    inbox.Post(new ExchangeRefused(wanted.Name, wanted.Incarnation));
+                var answer = await Ask(daemonUrl);
+                if (answer.Refused && ifRefused is not null)
+                    inbox.Post(ifRefused);
             }
             catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
             {
@@ -75,7 +84,7 @@ internal sealed class ExchangeRunner(
             }
             finally
             {
-                _running.TryRemove(wanted.Name, out _);
+                _running.TryRemove(key, out _);
             }
         });
     }

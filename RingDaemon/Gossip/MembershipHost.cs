@@ -107,6 +107,14 @@ public sealed partial class MembershipHost : IAsyncDisposable
             _ = Task.Run(() => _exchanges.Join(seeds));
     }
 
+    /// <summary>Asks once at those addresses that no member has. Members that have all moved find each other only in this way.</summary>
+    public void LookAt(IEnumerable<string> daemonUrls)
+    {
+        var known = Current.Members.Where(member => member.Liveness != Liveness.Left).Select(member => member.Facts.DaemonUrl);
+        foreach (var url in daemonUrls.Except(known).Shuffle())
+            _exchanges.Begin(url);
+    }
+
     /// <summary>Changes what this node reports about itself, and sends it to all members at once. Does nothing if the facts are
     /// unchanged.</summary>
     /// <exception cref="ArgumentException">A field does not fit into a packet, or the name has changed.</exception>
