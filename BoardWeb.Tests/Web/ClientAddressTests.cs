@@ -1,5 +1,6 @@
 using System.Net;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Web;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -38,6 +39,22 @@ public sealed class ClientAddressTests
     {
         var context = await ForwardedAsync("10.0.0.5", header);
         Assert.Equal((user, true), (context.Connection.RemoteIpAddress?.ToString(), context.Request.IsHttps));
+    }
+
+    [Theory]
+    [InlineData("https://board.example", "Board.Example:443", true)]
+    [InlineData("https://bücher.example:8443", "xn--bcher-kva.example:8443", true)]
+    [InlineData("https://[2001:db8::1]", "[2001:db8::1]", true)]
+    [InlineData("https://board.example", "board.example:8081", false)]
+    [InlineData("https://board.example", "127.0.0.1", false)]
+    [InlineData("https://board.example", "", false)]
+    [InlineData("http://board.example", "board.example", false)]
+    public async Task Requests_for_an_https_address_count_as_secure_from_any_proxy(string board, string host, bool isSecure)
+    {
+        var context = new DefaultHttpContext { Request = { Scheme = "http", Headers = { Host = host } } };
+        var (settings, options) = (new NodeSettings { Web = { PublicUrl = board } }, new OptionsFactory<ForwardedHeadersOptions>([], []));
+        await new TrustedProxies(_ => Task.CompletedTask, settings, options, NullLoggerFactory.Instance).InvokeAsync(context);
+        Assert.Equal(isSecure, context.Request.IsHttps);
     }
 
     private static async Task<DefaultHttpContext> ForwardedAsync(string from, string header)

@@ -19,8 +19,24 @@ public sealed class TrustedProxies(
     {
         var (proxies, built) = (settings.Web.TrustedProxies, _built);
         if (built?.Proxies != proxies)
-            _built = built = new(proxies, new(next, logs, Options.Create(options.Create(Options.DefaultName))));
+            _built = built = new(proxies, new(WithPublicScheme, logs, Options.Create(options.Create(Options.DefaultName))));
         return built.Middleware.Invoke(context);
+    }
+
+    /// <summary>A request for an https address has used TLS, also if its proxy is not trusted or does not say so. Its cookies must be
+    /// Secure. Other addresses of the node keep working without TLS.</summary>
+    private Task WithPublicScheme(HttpContext context)
+    {
+        if (
+            context.Request is { IsHttps: false } request
+            && settings.Web.PublicUrl.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
+            && Uri.TryCreate(settings.Web.PublicUrl, UriKind.Absolute, out var board)
+            && Uri.TryCreate($"https://{request.Headers.Host}", UriKind.Absolute, out var asked)
+            && asked.Port == board.Port
+            && asked.Host.Trim('[', ']') == board.IdnHost
+        )
+            request.Scheme = Uri.UriSchemeHttps;
+        return next(context);
     }
 
     private sealed record Built(string[] Proxies, ForwardedHeadersMiddleware Middleware);

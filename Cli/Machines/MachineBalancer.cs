@@ -71,6 +71,8 @@ internal static class MachineBalancer
             lines.Add("  setenv CONNECT_HAS_ZONE yes");
         if (plan.IsHttps)
             lines.Add($"  setenv CONNECT_HTTPS_URL {plan.Board}");
+        else if (plan.PublicUrl is { Scheme: "https" } url)
+            lines.Add($"  setenv CONNECT_HTTPS_HOST {HostName.InUrl(url.IdnHost)}{(url.IsDefaultPort ? "" : $":{url.Port}")}");
         if (plan is { IsHttps: true, RedirectPort: { } redirect })
             lines.Add($"  setenv CONNECT_HTTP_BIND {AllAddresses(redirect)}");
         var bind = $"{AllAddresses(plan.BalancerPort)} v6only{(plan.IsHttps ? $" {TlsOptions(PublicPem)}" : "")}";

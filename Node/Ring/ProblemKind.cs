@@ -73,6 +73,7 @@ public sealed class ProblemKind
         BalancerEmpty = Add("the load balancer has no node to send people to", "load-balancer"),
         BalancerApi = Add("cannot use the load balancer's API", "load-balancer"),
         BalancerFailsOpen = Add("no node passes the load balancer's health check", "load-balancer"),
+        UntrustedProxy = Add("a proxy is not trusted", "untrusted-proxy"),
         NameServerDown = Add("its name server is down", "dns"),
         NotInDns = Add("is missing in DNS", "dns"),
         NoGeoIp = Add("cannot use the GeoIP file", "dns"),

@@ -78,6 +78,8 @@ internal sealed class MachineHaproxy : IAsyncDisposable
         };
         foreach (var (name, value) in limits)
             environment[name] = value;
+        if (environment.ContainsKey("CONNECT_HTTPS_HOST")) // a proxy has the certificate
+            environment.Remove("CONNECT_HTTPS_URL");
         var start = new ProcessStart([program, "-db", "-f", _folder.At("haproxy.cfg")], _folder.At("haproxy.log"), _folder.Path);
         _start = start with { Environment = environment };
         _process = ProcessHandle.Start(_start, new(_folder.At("haproxy.pid")));
@@ -135,9 +137,9 @@ internal sealed class MachineHaproxy : IAsyncDisposable
             }.WrapSocketErrors()
         );
         _opened.Add(client);
-        client.DefaultRequestHeaders.Host = BoardName;
         foreach (var header in headers.Select(line => line.Split(": ", 2)))
             client.DefaultRequestHeaders.TryAddWithoutValidation(header[0], header[1]);
+        client.DefaultRequestHeaders.Host ??= BoardName;
         return client;
     }
 

@@ -1,6 +1,9 @@
 using System.Net;
 using Connect.Cli.Local;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.LoadBalancing;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Connect.RingDaemon.Tests.LoadBalancing;
 
@@ -149,6 +152,27 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
         string[] forged = ["X-Forwarded-For: 198.51.100.7, 10.9.0.1", "X-Forwarded-Proto: https"];
         Assert.Equal($"{Visitor} https", MachineHaproxy.Seen(await _haproxy.GetAsync(Visitor, Https, forged)));
         Assert.Equal(HttpStatusCode.PermanentRedirect, (await _haproxy.GetAsync(Visitor, Http, forged)).StatusCode);
+    }
+
+    [Theory]
+    [InlineData("Host: Public.Test", true)]
+    [InlineData("X-Forwarded-Proto: https", true)]
+    [InlineData("X-Forwarded-For: 198.51.100.7", false)]
+    public async Task A_proxy_that_is_not_trusted_is_named_and_its_users_with_TLS_get_secure_cookies(string header, bool isSecure)
+    {
+        await _haproxy.StartAsync(await ProgramAsync(), Proxies, ("CONNECT_HTTPS_HOST", "public.test"));
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var check = new UntrustedProxyCheck(new NodeSettings { LoadBalancer = { Socket = _haproxy.RuntimeSocket } }, time);
+        await _haproxy.GetAsync(Proxy, Http, header);
+        await _haproxy.GetAsync(Visitor, Http);
+        Assert.Empty((await check.RunAsync(default)).Warnings);
+
+        var answer = await _haproxy.GetAsync(Visitor, Http, header);
+        Assert.Equal($"{Visitor} http", MachineHaproxy.Seen(answer));
+        Assert.Equal(isSecure, Assert.Single(answer.Headers.GetValues("Set-Cookie")).EndsWith("; Secure", StringComparison.Ordinal));
+        Assert.Contains($"{Visitor} forwards", $"{Assert.Single((await check.RunAsync(default)).Warnings)}", StringComparison.Ordinal);
+        time.Advance(TimeSpan.FromHours(1));
+        Assert.Empty((await check.RunAsync(default)).Warnings);
     }
 
     [Fact]

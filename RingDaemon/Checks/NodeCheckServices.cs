@@ -65,7 +65,9 @@ internal static class NodeCheckServices
         if (settings.Web.HasLocalLinks)
             services.AddSingleton<INodeCheck, MailLinksCheck>();
         if (settings.LoadBalancer.PerNode)
-            services.AddSingleton<INodeCheck, OwnBalancerCheck>();
+            services
+                .AddSingleton<INodeCheck, OwnBalancerCheck>()
+                .AddSingleton<INodeCheck>(_ => new UntrustedProxyCheck(settings, TimeProvider.System));
         if (Installation.HasThisProgram && settings.SettingsFile == Installation.SettingsFile)
             services.AddSingleton<INodeCheck, FloatingAddressCheck>();
         if (settings.SettingsFile == Installation.SettingsFile && (Installation.HasThisProgram || Installation.IsForeground))
