@@ -67,7 +67,10 @@ public sealed partial class RingCommands
     public static RingCommands Of(NodeSettings settings)
     {
         if (Installation.Home is { } home && settings.SettingsFile == Installation.SettingsFile)
-            return Foreground(Installation.HasThisProgram ? Installation.Command : Launcher, home, settings.Database.Engine);
+        {
+            var program = Installation.HasThisProgram ? Installation.Command : LauncherOfArchive(AppContext.BaseDirectory) ?? Launcher;
+            return Foreground(program, home, settings.Database.Engine);
+        }
         if (Environment.GetEnvironmentVariable(FolderVariable) is { Length: > 0 } folder)
             return InFolder(folder);
         if (Installation.HasThisProgram && settings.SettingsFile == Installation.SettingsFile)
@@ -83,7 +86,16 @@ public sealed partial class RingCommands
 
     /// <summary>What starts the command line of an installation.</summary>
     /// <param name="folder">The folder with the programs.</param>
-    public static string Program(string folder) => $"dotnet {Quoted(Path.Combine(folder, "Cli.dll"))}";
+    public static string Program(string folder) => LauncherOfArchive(folder) ?? $"dotnet {Quoted(Path.Combine(folder, "Cli.dll"))}";
+
+    /// <summary>Null unless the folder belongs to an archive that was unpacked elsewhere than in the root.</summary>
+    private static string? LauncherOfArchive(string folder) =>
+        folder.TrimEnd('/') is not Installation.ProgramFolder and var programs
+        && programs.EndsWith(Installation.ProgramFolder, StringComparison.Ordinal)
+        && Path.GetFullPath($"{programs}/../../usr/bin/{Installation.Command}") is var launcher
+        && File.Exists(launcher)
+            ? Quoted(launcher)
+            : null;
 
     /// <summary>The commands that a daemon writes. They are read on all members, so only those that must run on this node name its
     /// folder. The command line completes the others (<see cref="Adapted"/>).</summary>

@@ -40,6 +40,9 @@ public sealed class ForegroundStories
         }
         Assert.Contains("database | The program ended with exit code 137.", node.Output, StringComparison.Ordinal);
 
+        // Like the temporary server of a backup whose job was killed.
+        string[] frozen = [$"{NodeHome.Mark}={node.Folder}", "sh", "-c", "setsid -f sh -c 'kill -STOP $$' >/dev/null 2>&1"];
+        Assert.True(await Shell.TryAsync("env", frozen));
         await StopAsync(node);
         Assert.Equal(1, (await node.CommandAsync("health", "--live")).ExitCode);
 

@@ -15,6 +15,15 @@ internal sealed record Mount(string Device, string Inner, string Type, string So
             ? $"{Source} {Inner}"
             : $"{File.ReadAllText("/proc/sys/kernel/random/boot_id")} {Device} {Inner}";
 
+    /// <summary>Whether the next container, or the machine after a restart, will not have these files. A volume without a name has 64
+    /// digits instead.</summary>
+    public bool IsTemporary =>
+        IsMemoryOrLayer
+        || Inner.Contains("/kubernetes.io~empty-dir/", StringComparison.Ordinal)
+        || (Inner.Split("/_data") is [var volume, _, ..] && Path.GetFileName(volume) is { Length: 64 } id && id.All(char.IsAsciiHexDigit));
+
+    private bool IsMemoryOrLayer => Type is "tmpfs" or "ramfs" or "overlay" or "fuse.fuse-overlayfs";
+
     /// <param name="path">It need not exist.</param>
     public static Mount Of(string path) => In(File.ReadLines("/proc/self/mountinfo"), RealPath(path));
 
@@ -48,8 +57,7 @@ internal sealed record Mount(string Device, string Inner, string Type, string So
     }
 
     /// <summary>Whether it shares a disk with the data, or lasts only as long as the machine's memory or the container.</summary>
-    public bool IsLostWith(Mount data) =>
-        Type is "tmpfs" or "ramfs" or "overlay" or "fuse.fuse-overlayfs" || Device == data.Device || Disks().Intersect(data.Disks()).Any();
+    public bool IsLostWith(Mount data) => IsMemoryOrLayer || Device == data.Device || Disks().Intersect(data.Disks()).Any();
 
     private IEnumerable<string> Disks()
     {

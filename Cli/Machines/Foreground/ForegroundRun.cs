@@ -1,4 +1,5 @@
 using System.Net;
+using Connect.Cli.Backup;
 using Connect.Cli.Local;
 using Connect.Cli.Targets;
 using Connect.Node;
@@ -38,7 +39,7 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
             await RequireProgramsAsync(cancel);
             using var home = await NodeHome.OpenAsync(cancel);
             NodeHome.Enter();
-            await using var supervisor = new Supervisor(output, this) { StopWait = request.StopWait };
+            var supervisor = new Supervisor(output, this) { StopWait = request.StopWait };
             try
             {
                 await ServeAsync(await SetUpAsync(cancel), supervisor, cancel);
@@ -46,6 +47,8 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
             finally
             {
                 Doing("Stopping");
+                await supervisor.DisposeAsync();
+                await NodeHome.EndLeftProgramsAsync(CancellationToken.None);
             }
         }
         catch (Exception e) when (cancel.IsCancellationRequested && e is OperationCanceledException or ToolException)
@@ -173,6 +176,11 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
             Doing($"This is the node {plan.Name}. The board is at {plan.Board}");
             if (File.Exists(Installation.TokenFile))
                 Doing($"Sign in as administrator. The password is in {Installation.TokenFile}");
+            if (Mount.Of(Installation.DataFolder).IsTemporary)
+                Doing(
+                    $"Warning: {Installation.Home} is not on a disk or a named volume, so the next container starts without this data. "
+                        + "Give the container a volume, like --volume board:/data"
+                );
         }
         while (!NodeDuties.HasLeft)
             await Task.Delay(JoinPause, cancel);

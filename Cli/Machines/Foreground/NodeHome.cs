@@ -122,10 +122,10 @@ internal sealed class NodeHome : IDisposable
     }
 
     /// <summary>The four programs end with their supervisor, but a temporary server or a step of the set-up does not.</summary>
-    private static async Task EndLeftProgramsAsync(CancellationToken cancel)
+    public static async Task EndLeftProgramsAsync(CancellationToken cancel)
     {
         if (!await Eventually.TrueAsync(() => Kill() == 0, KillTakes, cancel))
-            throw new SettingsException($"Programs of an earlier connect run still use {Folder}, and do not end after SIGKILL.");
+            throw new SettingsException($"Programs of connect run still use {Folder}, and do not end after SIGKILL.");
 
         static int Kill() => ProcessTable.Marked(Folder, Mark).ToList().Count(process => process.Send(Signal.Kill));
     }
