@@ -58,6 +58,7 @@ public sealed class HelmChartTests : IDisposable
                 Assert.Fail(await RunAsync("tail -n 20 *.log"));
             await InstallAndUpgradeAsync();
             await PodsKnowTheirPeersAndZoneAsync();
+            await NewImageNeedsAllPodsAsync();
             await OtherValuesAreValidAsync();
         }
         finally
@@ -111,6 +112,19 @@ public sealed class HelmChartTests : IDisposable
         Assert.Equal("metadata.labels['topology.kubernetes.io/zone']", $"{zone}");
         var peers = $"kubectl get service {pod["spec"]!["subdomain"]}";
         Assert.Equal("None true", await RunAsync(peers + " -o 'jsonpath={.spec.clusterIP} {.spec.publishNotReadyAddresses}'"));
+    }
+
+    private async Task NewImageNeedsAllPodsAsync()
+    {
+        await RunAsync(
+            """
+            kubectl patch pod connect-2 --subresource status \
+              -p '{"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}'
+            kubectl wait --for 'jsonpath={.status.readyReplicas}=1' statefulset/connect --timeout 120s
+            """
+        );
+        await RefusedAsync("helm upgrade connect chart --values values.yaml --set image.tag=v2", "Only 1 of 3 pods are ready");
+        await RunAsync("helm upgrade connect chart --values values.yaml --set image.tag=v2,upgradeUnready=v2");
     }
 
     private Task<string> OtherValuesAreValidAsync() =>

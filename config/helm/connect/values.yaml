@@ -8,6 +8,9 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
+# A tag that may be installed while some pods are not ready. Kubernetes may then stop the last one that works.
+upgradeUnready: ""
+
 # The address that users open, like https://board.example.org.
 publicUrl: ""
 

@@ -2,6 +2,14 @@
 {{- if and (or .Values.ingress.enabled (hasPrefix "https:" .Values.publicUrl)) (not .Values.trustedProxies) }}
 {{- fail "With an Ingress or https, set trustedProxies to the proxy's networks. Otherwise all users share the limits of one address." }}
 {{- end }}
+{{- /* Kubernetes replaces a parallel pod also while another one is down. */}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $ready := int (dig "status" "readyReplicas" 0 .) }}
+{{- $isNew := ne (first .spec.template.spec.containers).image (printf "%s:%s" $.Values.image.repository $.Values.image.tag) }}
+{{- if and $isNew (gt $ready 0) (lt $ready (int .spec.replicas)) (ne (toString $.Values.upgradeUnready) $.Values.image.tag) }}
+{{- fail (printf "Only %d of %d pods are ready. Wait for all, or set upgradeUnready to the new tag." $ready (int .spec.replicas)) }}
+{{- end }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
