@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using Connect.Cli.Backup;
 using Connect.Cli.Daemons;
 using Connect.Cli.Local;
+using Connect.Cli.Machines;
 using Connect.Cli.Output;
 using Connect.Cli.Targets;
 using Connect.Cli.Upgrades;
@@ -73,6 +74,7 @@ public static partial class CommandLine
             configuration.ProcessTerminationTimeout = RunVerb.StopTakes;
         try
         {
+            ComposeSettings.Apply(parse.CommandResult.Command.Name == RunVerb.Name ? configuration.Error : TextWriter.Null);
             RingTargetOptions.UseForeground(parse);
             return await parse.InvokeAsync(configuration);
         }

@@ -36,6 +36,9 @@ public abstract class ContainerStory(ITestOutputHelper output) : IAsyncDisposabl
 
     private protected Poster Poster { get; } = new();
 
+    /// <summary>False for a story that builds its own.</summary>
+    private protected virtual bool NeedsImage => true;
+
     public async ValueTask DisposeAsync()
     {
         const string Remove = """
@@ -57,7 +60,7 @@ public abstract class ContainerStory(ITestOutputHelper output) : IAsyncDisposabl
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "The store for the tests' containers needs root.");
         Assert.SkipUnless(ServerPrograms.OnPath("podman") is not null, "Podman is missing. Run scripts/setup --all");
-        (Podman, Image) = await Built.Value;
+        (Podman, Image) = NeedsImage ? await Built.Value : (await Shell.RunAsync(Shell.InRepository("scripts/get-podman")), "");
         await Shell.RunAsync(Podman, "network", "create", Prefix);
         foreach (var chapter in chapters)
         {
@@ -68,9 +71,9 @@ public abstract class ContainerStory(ITestOutputHelper output) : IAsyncDisposabl
     }
 
     /// <summary>Names a container that does not exist yet. Its log is printed at the end.</summary>
-    private protected NodeContainer NewNode(string name)
+    private protected NodeContainer NewNode(string name, int? port = null)
     {
-        _nodes.Add(new(Podman, $"{Prefix}-{name}", FreePorts.Next()));
+        _nodes.Add(new(Podman, $"{Prefix}-{name}", port ?? FreePorts.Next()));
         return _nodes[^1];
     }
 
@@ -88,6 +91,20 @@ public abstract class ContainerStory(ITestOutputHelper output) : IAsyncDisposabl
         await node.StopAsync();
         output.WriteLine(await node.LogAsync());
         await Shell.RunAsync(Podman, "rm", node.Name);
+    }
+
+    /// <summary>Runs commands with docker-compose in the story's folder, while Podman listens on a socket there.</summary>
+    private protected async Task ComposeAsync(string commands)
+    {
+        const string Script = """
+            cd "$1"; export DOCKER_HOST="unix://$1/socket" DOCKER_CONFIG="$1" DOCKER_BUILDKIT=0 COMPOSE_PROJECT_NAME="$5"
+            rm -f socket; "$2" system service --time 0 "$DOCKER_HOST" >>service.log 2>&1 &
+            trap 'kill $!; wait; cat service.log' EXIT
+            until [ -S socket ]; do kill -0 $!; sleep 0.1; done
+            PATH="$3:$PATH" sh -ec "$4"
+            """;
+        var tools = await Shell.RunAsync(Shell.InRepository("scripts/get-compose"));
+        output.WriteLine(await Shell.RunAsync("sh", "-ec", Script, "sh", Folder.Path, Podman, tools, commands, Prefix));
     }
 
     private static async Task<(string Podman, string Image)> BuildAsync()

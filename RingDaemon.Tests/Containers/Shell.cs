@@ -7,8 +7,8 @@ namespace Connect.RingDaemon.Tests.Containers;
 /// <summary>Runs programs that mix warnings into their answers, and keeps the two apart.</summary>
 internal static class Shell
 {
-    /// <summary>Only ends a command that hangs. The first build of the image downloads Debian.</summary>
-    public static readonly TimeSpan Deadline = TimeSpan.FromMinutes(20);
+    /// <summary>Only ends a command that hangs. Some download Debian and build all programs.</summary>
+    public static readonly TimeSpan Deadline = TimeSpan.FromMinutes(40);
 
     public static string InRepository(string path) => Path.Combine(Programs.Repository, path);
 

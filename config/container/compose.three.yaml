@@ -22,16 +22,18 @@ services:
     environment: { <<: *ring, CONNECT_ADDRESS: node1 }
   node2:
     <<: *node
+    build: !reset null
     hostname: node2
     environment: { <<: *ring, CONNECT_ADDRESS: node2 }
     ports: !override ["${NODE2_PORT:-127.0.0.1:8082}:8080"]
-    volumes: !override ["node2:/data", "${CONNECT_BACKUP_FOLDER:-backups}:/backups"]
+    volumes: ["node2:/data"]
   node3:
     <<: *node
+    build: !reset null
     hostname: node3
     environment: { <<: *ring, CONNECT_ADDRESS: node3 }
     ports: !override ["${NODE3_PORT:-127.0.0.1:8083}:8080"]
-    volumes: !override ["node3:/data", "${CONNECT_BACKUP_FOLDER:-backups}:/backups"]
+    volumes: ["node3:/data"]
 
 volumes:
   backups:

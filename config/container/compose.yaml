@@ -1,17 +1,18 @@
-# One node (docs/containers.md). Build the image with scripts/image first.
-#
-#   docker compose up --detach --wait
-#   docker compose exec node1 cat /data/node/token
-#
-# The variables below come from the shell or from a file .env. Further options of `connect run` go into a file connect.env.
-# A proxy on this host connects from the gateway of the containers' network: name it there in CONNECT_TRUSTED_PROXIES.
-# For HTTPS in the node, set NODE1_PORT=443, and add the port "80:8880" below.
-# For backups in a folder, choose /backups as their target, and set CONNECT_BACKUP_FOLDER to a folder of the user 10001 on another disk.
+# One node, like compose.yaml in the top folder, with your settings in a file .env in this folder (docs/containers.md).
+# Here Compose reads the settings itself. That works from version 2.24 on, and with all forms of lines that Compose knows.
 name: connect
 
 services:
   node1:
     image: ${CONNECT_IMAGE:-localhost/connect:latest}
+    build:
+      context: ../..
+      dockerfile: config/container/Containerfile
+      args:
+        SDK: ${CONNECT_SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:10.0}
+        BASE: ${CONNECT_BASE_IMAGE:-docker.io/library/debian:12-slim}
+        CONNECT_VERSION: ${CONNECT_VERSION:-}
+        IMAGE: ${CONNECT_IMAGE:-}
     pull_policy: never
     hostname: node1
     restart: unless-stopped
@@ -20,16 +21,24 @@ services:
     read_only: true
     cap_drop: [ALL]
     security_opt: [no-new-privileges]
-    environment:
-      CONNECT_PUBLIC_URL: ${CONNECT_PUBLIC_URL:-http://localhost:8080}
     env_file:
-      - path: connect.env
-        required: false
+      - { path: .env, required: false }
+      - { path: connect.env, required: false }
+      - { path: defaults.env, required: false }
+    environment:
+      # Tells the node which settings Compose has found for its own use.
+      CONNECT_COMPOSE: >-
+        read ${NODE1_PORT+NODE1_PORT} ${NODE1_HTTP_PORT+NODE1_HTTP_PORT} ${CONNECT_BACKUP_FOLDER+CONNECT_BACKUP_FOLDER}
+        ${CONNECT_IMAGE+CONNECT_IMAGE}
     ports:
       - ${NODE1_PORT:-127.0.0.1:8080}:8080
+      # Only a node with HTTPS listens here. The default is any free port of loopback.
+      - ${NODE1_HTTP_PORT:-127.0.0.1:}:8880
     volumes:
       - node1:/data
       - ${CONNECT_BACKUP_FOLDER:-backups}:/backups
+      # Compose drops a $word from a passphrase without quotes. The node finds the whole one here.
+      - .:/settings:ro
 
 volumes:
   backups:

@@ -55,11 +55,13 @@ internal sealed class Passphrase(string text)
     /// <summary>The key for a new file: 32 bytes (scrypt, RFC 7914).</summary>
     public byte[] Key(byte[] salt, int workFactor) => Key(text.Trim(), salt, workFactor);
 
-    /// <summary>The keys that an existing file can have: also those that the same text gives in <c>backup.env</c>, now and in older
-    /// versions. For most passphrases, there is only one.</summary>
+    /// <summary>The keys that an existing file can have: also those that the same text gives in <c>backup.env</c> or a file of
+    /// Compose, now and in older versions. For most passphrases, there is only one.</summary>
     public IEnumerable<byte[]> PossibleKeys(byte[] salt, int workFactor) =>
         new[] { text.Trim(), text, EnvironmentFile.ValueOf(text).Trim(), SystemdValue.Of(text) }
             .Concat(Others)
+            .Concat(ComposeValue.Shortened(text).Where(reading => reading.Length >= MinLength))
+            .Append(text.Trim().Replace("$", "$$", StringComparison.Ordinal))
             .Distinct()
             .Select(reading => Key(reading, salt, workFactor));
 
