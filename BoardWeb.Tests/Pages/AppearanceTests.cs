@@ -123,6 +123,10 @@ public sealed class AppearanceTests : IAsyncLifetime
         using var forPhones = Image.NewFromBuffer(await http.GetByteArrayAsync("/icon-180.png"));
         Assert.Equal((180, 180), (forPhones.Width, forPhones.Height));
 
+        await _admin.GoAsync("/admin/appearance");
+        var wide = Encoding.UTF8.GetBytes(OnlyText.Replace("240 200", "400 100", StringComparison.Ordinal));
+        Assert.NotNull((await _admin.SendFilesAsync("#logo", [("wide.svg", wide)])).QuerySelector("#wide-text"));
+        Assert.Null((await SeenAsync(_guest, "/signin")).QuerySelector("link[rel=icon][sizes=any]"));
         using var red = (Image.Black(64, 64) + (double[])[200, 0, 0]).Copy(interpretation: Enums.Interpretation.Srgb);
         await _admin.SendFilesAsync("#icon", [("icon.png", red.PngsaveBuffer())]);
         var own = Assert.Single((await SeenAsync(_guest, "/signin")).QuerySelectorAll("link[rel=icon]"));

@@ -31,9 +31,15 @@ public sealed class FirstStepChecks(
         var settings = board.Current;
         if (settings.HasStarted || !user.May(Right.ChangeSettings))
             return null;
-        var hasOwner = settings.HasOwner || await accounts.FindAsync(Identity.AccountOf(user)!.Value, cancel) is { PasswordHash: not null };
+        var hasOwner =
+            settings.HasOwner
+            || settings.Providers.IsOn
+            || await accounts.FindAsync(Identity.AccountOf(user)!.Value, cancel) is { PasswordHash: not null };
         var isProtected =
-            settings.Entry.AsksQuestion || (settings.Entry.ConfirmsAddress && mail.IsSetUp) || settings.SignUp != SignUpPolicy.Everybody;
+            settings.Providers.IsOn
+            || settings.Entry.AsksQuestion
+            || (settings.Entry.ConfirmsAddress && mail.IsSetUp)
+            || settings.SignUp != SignUpPolicy.Everybody;
         var sendsMail = await relay.WorksAsync(cancel);
         var demo = await demos.FindAsync(cancel);
         var ownChannels = channels.Count(channel => !channel.IsDeleted && !demo.HasCreated(channel.Id, channel.Origin));

@@ -57,6 +57,14 @@ public sealed class AddressListTests
         Assert.Equal([new ListEntry(2, "j@xn--mller-kva.example")], AddressList.Of(text!).Entries);
     }
 
+    [Theory]
+    [InlineData("Student email,Parent email", null, "left")]
+    [InlineData("Manager email,Employee email", null, "right")]
+    [InlineData("Coach email,Email address", null, "right")]
+    [InlineData("Student email,Parent email", "Parent email", "right")]
+    public void Of_several_columns_the_own_or_the_chosen_one_is_read(string headings, string? chosen, string expected) =>
+        Assert.Equal([$"{expected}@a.example"], AddressList.Of($"{headings}\nleft@a.example,right@a.example", chosen).Addresses);
+
     [Fact]
     public void A_stray_zero_in_a_file_is_passed_over() =>
         Assert.Equal(["ann@a.example"], AddressList.Of(AddressList.TextOf([.. "Name,Email\nA\0nn,ann@a.example"u8])!).Addresses);

@@ -64,6 +64,27 @@ public sealed partial class ListInvitingTests(AccessBoards boards) : IAsyncLifet
     }
 
     [Fact]
+    public async Task An_email_waits_while_its_sender_has_no_rights()
+    {
+        var (sender, other) = (await _board.PersonAsync(Roles.Administrator), _owner);
+        _board.Mails.Deferred[_ann] = 0;
+        _owner = sender.Browser;
+        await PreviewAsync($"Parent email,Email\n{_ann},child@reader.example");
+        await _owner.SendFilesAsync("#list", [], ("Column", "Parent email"));
+        await _owner.SendAsync("#send");
+        await _board.CallAsync($"PUT accounts/{sender.Id}/role", new { role = Roles.Member });
+        // Emails go in their order, so the first has had its turn when the second is sent.
+        _owner = other;
+        await PreviewAsync(_ben);
+        await _owner.SendAsync("#send");
+        await UntilAsync(_ben, "was sent");
+        await _board.CallAsync($"PUT accounts/{sender.Id}/role", new { role = Roles.Administrator });
+        _board.Mails.Deferred.TryRemove(_ann, out _);
+        var mail = await _board.Mails.WaitAsync(_ann).WithJobAsync("invitations", _board.Node);
+        Assert.Contains(sender.Name, mail.TextBody);
+    }
+
+    [Fact]
     public async Task A_list_for_a_group_asks_first_and_its_people_join_it()
     {
         var group = $"{(await _board.CallAsync("POST groups", new { name = $"Crew{PageTests.Unique()}" }))["id"]}";

@@ -20,20 +20,23 @@ internal sealed partial record AddressColumn(TableRow Header, int Index, List<Ta
 
     private static readonly string[] Delimiters = ["\t", ";", ",", "|"];
 
-    public string Title => Header.Cells[Index].Trim();
+    public string Title => Header.Cells[Index].Replace('\n', ' ').Trim();
 
     /// <summary>The heading has no others beside it, so whole lines belong to it.</summary>
     public bool IsAlone => Header.Cells.Length == 1;
 
-    /// <summary>Null if the text has no such heading. Of several, the shortest counts: "Email", and not "Manager's email".</summary>
-    public static AddressColumn? In(string text) =>
+    /// <summary>Those of the most likely row of headings. A plain "Email" comes first, and "Manager's email" last.</summary>
+    public static IEnumerable<AddressColumn> In(string text) =>
         Delimiters
             .SelectMany(delimiter => Candidates(RowsOf(text, delimiter)))
             .OrderByDescending(column => column.Header.Cells.Count(cell => cell.Length > 0))
             .ThenByDescending(column => column.Header.Cells.Length)
             .ThenBy(column => column.Header.Line)
-            .ThenBy(column => column.Title.Length)
-            .FirstOrDefault();
+            .ThenBy(column => OfOthers().IsMatch(column.Title))
+            .ThenByDescending(column => PlainHeading().IsMatch(column.Title))
+            .GroupBy(column => column.Header)
+            .Take(1)
+            .SelectMany(columns => columns);
 
     public string CellOf(TableRow row) => IsAlone ? row.Text : row.Cells.ElementAtOrDefault(Index) ?? "";
 
@@ -68,4 +71,13 @@ internal sealed partial record AddressColumn(TableRow Header, int Index, List<Ta
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
     )]
     private static partial Regex Heading();
+
+    [GeneratedRegex(@"\A(e-?)?mail([ _-]?add?resse?)?\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex PlainHeading();
+
+    [GeneratedRegex(
+        "parent|guardian|manager|supervisor|emergency|secondary|eltern",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+    )]
+    private static partial Regex OfOthers();
 }

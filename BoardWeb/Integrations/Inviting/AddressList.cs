@@ -20,8 +20,8 @@ public enum ListFault
 public sealed record ListEntry(int Line, string Text, ListFault? Fault = null);
 
 /// <summary>The addresses in a pasted text or a file: lines, the recipients of an email, a table, or vCards. It has no I/O.</summary>
-/// <param name="Column">The heading of the only column that was read; null if all were.</param>
-public sealed record AddressList(IReadOnlyList<ListEntry> Entries, string? Column)
+/// <param name="Columns">The headings of the columns with addresses. Only the first was read. Without any, all was read.</param>
+public sealed record AddressList(IReadOnlyList<ListEntry> Entries, IReadOnlyList<string> Columns)
 {
     /// <summary>In bytes or characters. 2 MiB: an address book with a hundred columns.</summary>
     public const int MaxSize = 2 << 20;
@@ -47,16 +47,17 @@ public sealed record AddressList(IReadOnlyList<ListEntry> Entries, string? Colum
         return text.AsSpan().Count('\0') > 1 + (text.Length / 1000) || text.StartsWith("%PDF", StringComparison.Ordinal) ? null : text;
     }
 
-    public static AddressList Of(string text)
+    /// <param name="chosen">One of <see cref="Columns"/>; any other text counts as no choice.</param>
+    public static AddressList Of(string text, string? chosen = null)
     {
         text = string.Concat(text.ReplaceLineEndings("\n").Where(c => char.GetUnicodeCategory(c) != UnicodeCategory.Format).Select(Plain));
         var isCards = text.TrimStart().StartsWith("BEGIN:VCARD", StringComparison.OrdinalIgnoreCase);
-        var column = isCards ? null : AddressColumn.In(text);
+        var columns = isCards ? [] : AddressColumn.In(text).OrderBy(column => column.Title != chosen).ToList();
         var seen = new HashSet<string>();
-        var entries = column is null ? InLines(text, isCards) : InColumn(column);
+        var entries = columns.Count == 0 ? InLines(text, isCards) : InColumn(columns[0]);
         return new(
             [.. entries.Select(e => e.Fault is null && !seen.Add(e.Text) ? e with { Fault = ListFault.Repeated } : e)],
-            column?.Title
+            columns.ConvertAll(column => column.Title)
         );
     }
 

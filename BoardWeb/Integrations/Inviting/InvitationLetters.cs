@@ -16,7 +16,15 @@ public sealed class InvitationLetters(
     MailIds ids
 )
 {
-    /// <summary>Null if the invitation does not work any more.</summary>
+    /// <summary>False also while its creator lacks the right to invite, which can return.</summary>
+    public async Task<bool> HasEndedAsync(InvitationMail mail, CancellationToken cancel) =>
+        MailRules.Fault(mail.Address) is not null
+        || (
+            await table.FindAsync(mail.Invitation, cancel) is { } stored
+            && await invitations.ViewAsync(stored, cancel) is { State: not (InvitationState.Open or InvitationState.CreatorGone) }
+        );
+
+    /// <summary>Null if the invitation does not work.</summary>
     public async Task<MimeMessage?> MakeAsync(InvitationMail mail, CancellationToken cancel)
     {
         if (

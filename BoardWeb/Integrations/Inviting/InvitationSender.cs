@@ -63,6 +63,8 @@ public sealed class InvitationSender(
         using var message = await letters.MakeAsync(mail, cancel);
         if (message is not null)
             await pace.WaitAsync(isBulk: true, cancel);
+        else if (!await letters.HasEndedAsync(mail, cancel))
+            return MailOutcome.Deferred;
         if (!MaySend)
             return MailOutcome.NotSent;
         MailOutcome? outcome = message is null ? null : await sender.SendAsync(message, MailKind.Invitation, null, cancel);

@@ -20,6 +20,10 @@ public sealed class InviteListModel(ListInviting inviting, InvitationGroups allo
     [BindProperty]
     public IFormFile? Upload { get; set; }
 
+    /// <summary>The heading of the chosen column; null for the most likely one.</summary>
+    [BindProperty]
+    public string? Column { get; set; }
+
     [BindProperty]
     public int Days { get; set; } = SignUpRules.Validity.Days;
 
@@ -90,7 +94,7 @@ public sealed class InviteListModel(ListInviting inviting, InvitationGroups allo
     {
         if (!ModelState.IsValid)
             return null;
-        var list = Addresses?.Length > AddressList.MaxSize ? null : AddressList.Of(Addresses ?? "");
+        var list = Addresses?.Length > AddressList.MaxSize ? null : AddressList.Of(Addresses ?? "", Column);
         if (list is null || list.Addresses.Count() > AddressList.MaxAddresses)
             AddError(nameof(Addresses), T["InviteList.TooLong", AddressList.MaxAddresses]);
         else if (list.Entries.Count == 0)

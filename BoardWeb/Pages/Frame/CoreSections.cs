@@ -44,7 +44,7 @@ internal static class CoreSections
         new(SectionGroup.Content, 10, "/admin/channels", () => T["Channels"])
         {
             IsFor = user => user.May(Right.ReadChannelRules),
-            Also = ["/new-channel", "/c/{slug}/settings", "/c/{slug}/color"],
+            Also = ["/new-channel", "/c/{slug}/settings", "/c/{slug}/color", "/c/{slug}/use"],
             Help = "/help/channels",
         },
         new(SectionGroup.Content, 20, "/moderation/select", () => T["Selection.Topics"])
