@@ -65,6 +65,7 @@ public sealed class ReleaseRecording(MariaDbStage stage, MySqlStage mysql)
         await SampleModeration.AddAsync(recorder);
         await SamplePeople.AddAsync(recorder, member);
         await SampleApplications.AddAsync(recorder, member);
+        await SampleClub.AddAsync(recorder, member);
         await SampleForum.AddAsync(recorder);
         await SampleOwner.AddAsync(recorder);
         // A required provider would end the sample's passwords. This row is left on a board that has had one.
