@@ -13,7 +13,7 @@ public static class SpamKinds
     public const string Off = "off";
 
     /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
-    public const string Screening = "blocked mail domains and networks, and spam checkers";
+    public const string Screening = "spam blocks and checkers";
 
     public const int Step = 22;
 

@@ -30,6 +30,7 @@ public sealed class RepetitionTests(ITestOutputHelper output)
     [InlineData("Vielen Dank für die schnelle Antwort, das hat mir sehr geholfen.")]
     [InlineData("ありがとうございます。よろしくお願いします。")]
     [InlineData("See https://board.example/rules and http://127.0.0.1:8080/")]
+    [InlineData("NOISE with ASP.NET on github.com")]
     [InlineData("https://github.com/NOISE/NOISE and https://www.youtube.com/watch?v=NOISE")]
     [InlineData($"> {Question}\n\nGood question, thanks!")]
     public void Many_newcomers_can_write_this(string text)
@@ -54,12 +55,38 @@ public sealed class RepetitionTests(ITestOutputHelper output)
     {
         Assert.Equal(30, Passing(() => Question, network: 1));
         Assert.Equal(30, Passing(() => $"{_ads.Noise(5)} https://school.example/", network: 2));
+        Assert.Equal(30, Passing(() => $"Homework, week one, sorting exercise: https://pages.uni.edu/~{_ads.Noise(1)}", network: 4));
         Assert.InRange(Passing(() => _ads.Next("essays", "one-site"), network: 3), 1, 5);
     }
 
     [Fact]
     public void One_account_cannot_repeat_an_advertisement_without_end() =>
         Assert.Equal(3, Enumerable.Range(0, 30).Count(_ => !_board.Holds($"{Question} https://shop.example/", "ann")));
+
+    [Theory]
+    [InlineData("\n--\n")]
+    [InlineData("\n> ")]
+    public void A_link_counts_in_a_signature_or_quote(string between) =>
+        Assert.Equal(2, Passing(() => $"{_ads.Noise(20)}{between}Buy watches https://shop.example/"));
+
+    [Fact]
+    public void Filler_posts_do_not_free_a_link_that_is_held()
+    {
+        Assert.Equal(2, Passing(() => $"{_ads.Noise(20)} https://shop.example/"));
+        for (var i = 0; i < 3; i++)
+            Assert.False(_board.Holds(_ads.Noise(20), "bot"));
+        Assert.True(_board.Holds("https://shop.example/", "bot"));
+        Assert.Equal(0, Passing(() => $"{_ads.Noise(20)} https://shop.example/"));
+    }
+
+    [Fact]
+    public void A_question_that_a_wave_has_copied_is_not_selected_with_it()
+    {
+        Assert.False(_board.Holds(Question));
+        Assert.Equal(1, Passing(() => $"{Question} https://shop.example/"));
+        var wave = Assert.Single(WaveGroups.In(_board.Recent));
+        Assert.Equal(_board.Recent[0].Post, Assert.Single(wave, post => WaveGroups.MayBeHonest(post, wave)).Post);
+    }
 
     [Fact]
     public void An_approved_text_does_not_carry_an_advertisement()

@@ -102,7 +102,7 @@ public sealed class SpamBoard : IAsyncLifetime
     public async Task<bool> IsPublicAsync(Guid post)
     {
         using var guest = Api.Node.Client();
-        using var answer = await guest.GetAsync($"/api/v1/posts/{post}");
+        using var answer = await guest.GetAsync($"/p/{post}");
         return answer.StatusCode != System.Net.HttpStatusCode.NotFound && answer.EnsureSuccessStatusCode().IsSuccessStatusCode;
     }
 

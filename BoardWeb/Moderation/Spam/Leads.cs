@@ -6,6 +6,8 @@ namespace Connect.BoardWeb.Moderation.Spam;
 /// <summary>Finds the ways in which a text leads its readers off the board: sites, email addresses and phone numbers.</summary>
 internal static partial class Leads
 {
+    public const string Gap = "\uFFFC";
+
     /// <summary>Unrelated people publish on these sites, so only the same page is the same lead.</summary>
     private static readonly FrozenSet<string> Shared = """
         amazon apache apple archive arxiv bbc bit bitbucket blogspot bsky codeberg debian discord doi dropbox ebay facebook flickr giphy
@@ -14,29 +16,32 @@ internal static partial class Leads
         theguardian tiktok tinyurl twitter ubuntu vimeo w3 wa wikimedia wikipedia wordpress x youtu youtube
         """.Split([' ', '\n']).ToFrozenSet();
 
-    /// <summary>Adds the leads of a text in lower case to a set, and returns the text without them.</summary>
+    /// <summary>Adds the leads of a text in lower case to a set, and returns the text with a <see cref="Gap"/> for each.</summary>
     /// <param name="ownHost">The board's.</param>
-    public static string Take(string text, string ownHost, HashSet<string> leads)
+    /// <param name="withContacts">False leaves out email addresses and phone numbers.</param>
+    public static string Take(string text, string ownHost, bool withContacts, HashSet<string> leads)
     {
         text = Address()
             .Replace(SpelledDot().Replace(text, "."), found =>
             {
-                var host = found.Groups["host"].Value;
-                if (found.Groups["mailbox"].Success)
-                    leads.Add(found.Groups["mailbox"].Value + host);
-                else if (host != ownHost && !Local().IsMatch(host))
-                    leads.Add(Of(host, found.Groups["path"].Value));
-                return " ";
+                var (mailbox, host, path) = (found.Groups["mailbox"].Value, found.Groups["host"].Value, found.Groups["path"].Value);
+                if (mailbox.Length > 0)
+                    return Add(withContacts ? mailbox + host : null);
+                var isName = found.Value == host && Name().IsMatch(host);
+                return Add(isName || host == ownHost || host == $"www.{ownHost}" || Local().IsMatch(host) ? null : Of(host, path));
             });
-        return Phone()
-            .Replace(text, found =>
-            {
-                leads.Add(string.Concat(found.Value.Where(char.IsAsciiDigit).TakeLast(9)));
+        return withContacts ? Phone().Replace(text, found => Add(string.Concat(found.Value.Where(char.IsAsciiDigit).TakeLast(9)))) : text;
+
+        string Add(string? lead)
+        {
+            if (lead is null)
                 return " ";
-            });
+            leads.Add(lead);
+            return Gap;
+        }
     }
 
-    private static string Of(string host, string path)
+    private static string? Of(string host, string path)
     {
         var labels = host.Split('.');
         if (labels[^1].All(char.IsAsciiDigit))
@@ -44,10 +49,11 @@ internal static partial class Leads
         var site = labels is [_, .., "co" or "com" or "org" or "net" or "ac" or "edu" or "gov", { Length: 2 }]
             ? labels[^3..]
             : labels[^2..];
-        if (!Shared.Contains(site[0]))
+        if (!Shared.Contains(site[0]) && site is not ([_, "edu" or "gov"] or [_, "ac" or "edu" or "gov", _]))
             return string.Join('.', site);
         var page = path.Split('?', '#')[0].TrimEnd('/', '.', ',', '!', ';', ':') + PageInQuery().Match(path).Value;
-        return (labels[0] == "www" ? host[4..] : host) + page;
+        var lead = (labels[0] == "www" ? host[4..] : host) + page;
+        return lead == string.Join('.', site) ? null : lead;
     }
 
     [GeneratedRegex(@" ?[\[({] ?(?:dot|\.) ?[\])}] ?| (?:dot|\.) (?=(?:com|net|org|info|biz|xyz|shop|example|test)\b)")]
@@ -65,6 +71,10 @@ internal static partial class Leads
         RegexOptions.IgnorePatternWhitespace
     )]
     private static partial Regex Address();
+
+    /// <summary>People mention these without meaning a link.</summary>
+    [GeneratedRegex(@"\A(?:asp|ado|vb|system|java|socket|example|gmail|outlook|hotmail|yahoo|icloud|gmx|web)\.\w+\z")]
+    private static partial Regex Name();
 
     [GeneratedRegex(@"\A(?:127|10|0|192\.168)\.[0-9.]+\z")]
     private static partial Regex Local();

@@ -8,7 +8,8 @@ namespace Connect.BoardWeb.Moderation.Spam;
 public sealed class Newcomers(SignUps signUps, NewMembers members, RowDates dates, TimeProvider time)
 {
     public const int Days = 14,
-        Posts = 3;
+        Posts = 3,
+        PostsToVouch = 10;
 
     /// <summary>The sign-up of a newcomer; null for everybody else.</summary>
     /// <param name="post">Their age counts at the time of this post; null for now.</param>
@@ -23,6 +24,11 @@ public sealed class Newcomers(SignUps signUps, NewMembers members, RowDates date
 
     public async Task<bool> IsLongStandingAsync(Guid account, CancellationToken cancel) =>
         !IsYoung(account, null) && await FindAsync(account, null, cancel) is null;
+
+    /// <summary>Whether newcomers may repeat what this member writes. An account that has only waited must not open the way for a
+    /// wave.</summary>
+    public async Task<bool> VouchesAsync(Guid member, CancellationToken cancel) =>
+        await signUps.OfAsync(member, cancel) is null || await members.HasPublishedAsync(member, PostsToVouch, cancel);
 
     private bool IsYoung(Guid account, Guid? post) =>
         (post is { } id ? Uuid7.TimeOf(id) : time.GetUtcNow()) - Uuid7.TimeOf(dates.Of(account)) < TimeSpan.FromDays(Days);

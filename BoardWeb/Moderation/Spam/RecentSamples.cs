@@ -30,7 +30,7 @@ public sealed class RecentSamples(
     private const int AtOnce = 200;
 
     /// <summary>A member who is named nowhere.</summary>
-    internal static readonly Viewer AnyMember = new(null, IsMember: true, IsModerator: false);
+    internal static readonly Viewer AnyMember = Viewer.Guest with { IsMember = true };
 
     private readonly Cache<(Guid Id, Guid Topic, Guid Author), Sample?> _known = new(2 * MaxPosts, versions, (post, _) =>
         versions.OfAny([post.Id, post.Topic, post.Author], CoreTables.Decision, CoreTables.PostRevision)
@@ -83,6 +83,8 @@ public sealed class RecentSamples(
             var signUp = await newcomers.FindAsync(key.Author, key.Id, CancellationToken.None);
             // Closing an account erases its sign-up, which must not make its posts trusted.
             if (TrustOf(post, signUp is not null || post.HasClosedAuthor, topic?.Hidden != false) is not { } trust)
+                continue;
+            if (trust == Trust.Member && !await newcomers.VouchesAsync(key.Author, CancellationToken.None))
                 continue;
             var print = PrintOf(post.OpensTopic ? topic?.Title : null, post.Body);
             samples[key] = new(key.Id, key.Topic, key.Author, signUp?.Network ?? 0, print, trust)

@@ -39,55 +39,82 @@ public sealed class Repetition
     private const int RegularPosts = 3,
         RegularWords = 12;
 
+    /// <summary>Texts are not alike if more than this part of their shared words is usual on the board, as in error messages.</summary>
+    private const double MaxUsual = 0.6;
+
+    /// <summary>A usual word is in at least so many posts.</summary>
+    private const int MinUsual = 2;
+
     private readonly Sample _sample;
     private readonly TextPrint _print;
+
+    /// <summary>What it cites does not come from its topic, so it counts.</summary>
+    private readonly bool _isWhole;
 
     /// <param name="recent">Oldest first.</param>
     public Repetition(Sample sample, IReadOnlyList<Sample> recent)
     {
         _sample = sample;
-        _print = Unvouched(sample, recent);
+        _isWhole =
+            sample.Print.Cited is { } cited
+            && !recent.Any(other => (other.Topic == sample.Topic || cited.Leads.Count == 0) && Quotes(cited, other));
+        _print = Unvouched(_isWhole ? sample.Print.Whole : sample.Print, recent);
         var isInClass = sample.Network != 0 && recent.Where(IsNeighbour).DistinctBy(other => other.Author).Count() < MaxClass;
-        var strange = _print.Leads.Each().Where(lead => !IsOfRegular(lead, recent)).Aggregate(Marks.None, (all, lead) => all.With(lead));
-        foreach (var other in recent.Where(other => !other.IsTrusted))
+        var strange = _print.Leads.Where(lead => !IsOfRegular(lead, recent));
+        var related = recent
+            .Select(other => (Other: other, Shared: SharedWith(other), HasLead: strange.SharedWith(PrintOf(other).Leads) > 0))
+            .ToLookup(each => each.Shared is not null || each.HasLead);
+        var usual = new Lazy<Marks>(() => UsualIn([.. related[false].Select(each => each.Other)]));
+        foreach (var (other, shared, hasLead) in related[true].Where(each => !each.Other.IsTrusted))
         {
-            var theirs = other.Print.Whole;
-            var isCopy = IsCopy(_print, theirs);
-            var hasLead = strange.SharedWith(theirs.Leads) > 0;
-            var isClose = other.Author == sample.Author || (isInClass && IsNeighbour(other));
-            if (isClose ? isCopy && hasLead : isCopy || hasLead || IsVariation(other))
-                Matches.Add((other, isCopy, hasLead));
+            var isAlike = shared is not null && (hasLead || shared.SharedWith(usual.Value) <= MaxUsual * shared.Count);
+            var isOwn = other.Author == sample.Author;
+            // People repeat their signature, and write on about their subject.
+            if (isOwn && !sample.Print.IsSame(other.Print) && !(IsShort(other) && Share(sample.Print.Words, other.Print.Words, 2) >= 0.3))
+                continue;
+            var isClose = isOwn || (isInClass && IsNeighbour(other));
+            if (isClose ? isAlike && hasLead : isAlike || hasLead)
+                Matches.Add((other, isAlike, isAlike && IsCopy(_print, PrintOf(other)), hasLead));
         }
     }
 
     /// <summary>The posts of newcomers that it repeats.</summary>
-    public List<(Sample Other, bool IsCopy, bool HasLead)> Matches { get; } = [];
+    public List<(Sample Other, bool IsAlike, bool IsCopy, bool HasLead)> Matches { get; } = [];
 
     /// <summary>Two people can say the same by chance, but hardly with the same link, or again and again.</summary>
     public bool IsSuspect =>
         Matches.Select(match => match.Other.Author).Where(author => author != _sample.Author).Distinct().Count() >= 2
         || Matches.Exists(match => match.IsCopy && match.HasLead && match.Other.Author != _sample.Author)
-        || Matches.Count(match => match.IsCopy) >= 3;
+        || Matches.Count(match => match.IsCopy || (match.IsAlike && match.HasLead)) >= 3;
 
     /// <summary>Most of the words are the same, or a long passage is.</summary>
     private static bool IsCopy(TextPrint a, TextPrint b)
     {
         var words = a.Words.SharedWith(b.Words);
-        if (words < 4)
-            return false;
-        var pairs = a.Pairs.SharedWith(b.Pairs);
-        return words >= 0.6 * Math.Max(a.Words.Count, b.Words.Count)
-            || (pairs >= 6 && pairs >= 0.4 * Math.Min(a.Pairs.Count, b.Pairs.Count));
+        return words >= 4
+            && (
+                words >= 0.6 * Math.Max(a.Words.Count, b.Words.Count)
+                || a.Pairs.SharedWith(b.Pairs) >= Math.Max(6, 0.4 * Math.Min(a.Pairs.Count, b.Pairs.Count))
+            );
     }
 
-    /// <summary>The print without what it quotes from its topic, what a moderator has approved, and what members brought up.</summary>
-    private static TextPrint Unvouched(Sample sample, IReadOnlyList<Sample> recent)
+    /// <summary>The cosine of two sets; 0 if they share too few.</summary>
+    private static double Share(Marks a, Marks b, int least) =>
+        a.SharedWith(b) is var shared && shared >= least ? shared / Math.Sqrt(a.Count * b.Count) : 0;
+
+    private static bool IsShort(Sample post) => post.Print is { Words.Count: <= 50, Leads.Count: > 0 };
+
+    private static bool Quotes(TextPrint cited, Sample source) =>
+        source.Trust is not (Trust.Held or Trust.Gone)
+        && cited.Pairs.SharedWith(source.Print.Pairs) >= Math.Max(2, 0.4 * Math.Min(cited.Pairs.Count, source.Print.Pairs.Count));
+
+    /// <summary>The print without what a moderator has approved, and what members brought up.</summary>
+    private static TextPrint Unvouched(TextPrint print, IReadOnlyList<Sample> recent)
     {
-        var print = sample.Print;
-        if (print.Cited is { } cited && !recent.Any(other => other.Topic == sample.Topic && IsCopy(cited, other.Print)))
-            print = print.Whole;
-        var (isFirst, doubted) = (true, Marks.None);
-        foreach (var other in recent)
+        var gone = recent.Where(other => other.Trust == Trust.Gone).Select(other => other.Print.Whole).ToList();
+        var isFirst = !gone.Exists(other => IsCopy(print, other));
+        var doubted = print.Leads.Where(lead => gone.Exists(other => other.Leads.Has(lead)));
+        foreach (var other in recent.Any(other => other.IsTrusted) ? recent : [])
         {
             var theirs = other.Trust == Trust.Member ? other.Print : other.Print.Whole;
             var isCopy = IsCopy(print, theirs);
@@ -98,37 +125,61 @@ public sealed class Repetition
                 continue;
             // A member who names a link after it was held may be warning of it.
             if (other.IsTrusted)
-                print = new(
-                    print.Words,
-                    print.Pairs,
-                    print.Leads.Without(theirs.Leads.Without(other.Trust == Trust.Member ? doubted : Marks.None))
-                );
-            else if (other.Trust != Trust.Newcomer)
+                print = print.Without(other.Trust == Trust.Member ? theirs.Leads.Without(doubted) : theirs.Leads);
+            else if (other.Trust == Trust.Held)
                 doubted = doubted.With(theirs.Leads);
         }
         return print;
     }
 
     /// <summary>On a new board everybody is a newcomer, and many link to the site that the board is about.</summary>
-    private static bool IsOfRegular(Marks lead, IReadOnlyList<Sample> recent)
+    private bool IsOfRegular(int lead, IReadOnlyList<Sample> recent)
     {
-        var users = recent.Where(post => post.Print.Leads.SharedWith(lead) > 0).Select(post => post.Author).ToHashSet();
-        return recent
-            .Where(post =>
-                users.Contains(post.Author) && post is { Trust: Trust.Newcomer, Print: { Leads.Count: 0, Words.Count: >= RegularWords } }
-            )
+        var uses = recent.Where(post => post.Print.Whole.Leads.Has(lead)).ToLookup(post => post.Trust, post => post.Author);
+        var published = uses[Trust.Newcomer].ToHashSet();
+        // Somebody who has not published the link yet must have discussed: only their posts with quotes count.
+        var others = uses[Trust.Held].Append(_sample.Author).ToHashSet();
+        var theirs = recent.Where(post =>
+            (published.Contains(post.Author) || (post.Print.Cited is not null && others.Contains(post.Author)))
+            && !post.Print.Whole.Leads.Has(lead)
+        );
+        return uses[Trust.Gone].Count() < published.Count && AuthorsOf(theirs, RegularPosts).Any();
+    }
+
+    /// <summary>The newcomers who have published at least so many of these posts, not counting short ones.</summary>
+    private static IEnumerable<Guid> AuthorsOf(IEnumerable<Sample> posts, int least) =>
+        posts
+            .Where(post => post is { Trust: Trust.Newcomer, Print.Words.Count: >= RegularWords })
             .CountBy(post => post.Author)
-            .Any(posts => posts.Value >= RegularPosts);
+            .Where(author => author.Value >= least)
+            .Select(author => author.Key);
+
+    /// <summary>Those of its words that belong to the subject of the board: one in a hundred of these posts has them.</summary>
+    private Marks UsualIn(List<Sample> unrelated)
+    {
+        // Otherwise the advertisements that have passed would make their own words usual.
+        var talkers = AuthorsOf(unrelated.Where(post => post.Print.Leads.Count == 0), 2).ToHashSet();
+        unrelated.RemoveAll(post => !post.IsTrusted && !(post.Trust == Trust.Newcomer && talkers.Contains(post.Author)));
+        var least = Math.Max(MinUsual, unrelated.Count / 100);
+        return _print.Words.With(_print.Pitch).Where(word => unrelated.Where(post => post.Print.Words.Has(word)).Skip(least - 1).Any());
     }
 
     private bool IsNeighbour(Sample other) => other.Network == _sample.Network;
 
-    /// <summary>Scripts replace words with synonyms.</summary>
-    private bool IsVariation(Sample other)
+    private TextPrint PrintOf(Sample other) => _isWhole ? other.Print.Whole : other.Print;
+
+    /// <summary>The words that make another text similar; null if it is not. Scripts use synonyms, so a part of them is enough. Less
+    /// is needed if both lead somewhere, and if the other one is suspect itself.</summary>
+    private Marks? SharedWith(Sample other)
     {
-        var theirs = other.Print.Whole;
-        var words = _print.Words.SharedWith(theirs.Words);
-        var share = words / Math.Sqrt(Math.Max(1, _print.Words.Count * theirs.Words.Count));
-        return _print.Leads.Count > 0 && theirs.Leads.Count > 0 ? words >= 3 && share >= 0.3 : words >= 5 && share >= 0.45;
+        var theirs = PrintOf(other);
+        var (factor, fewest) = other.Trust is Trust.Held or Trust.Gone ? (0.75, 1) : (1, 2);
+        var bothLead = _print.Leads.Count > 0 && theirs.Leads.Count > 0;
+        var isVariation = bothLead
+            ? Share(_print.Words, theirs.Words, 3) >= 0.26 * factor || Share(_print.Words, theirs.Words, fewest) >= 0.7 * factor
+            : Share(_print.Words, theirs.Words, 4) >= 0.4 * factor || Share(_print.Words, theirs.Words, fewest + 2) >= 0.7;
+        if (isVariation || IsCopy(_print, theirs))
+            return _print.Words.Where(theirs.Words.Has);
+        return bothLead && Share(_print.Pitch, theirs.Pitch, 3) >= 0.3 * factor ? _print.Pitch.Where(theirs.Pitch.Has) : null;
     }
 }

@@ -6,7 +6,7 @@ namespace Connect.BoardWeb.Moderation.Spam;
 /// <summary>Finds the words that tell what a text is about, in a form that disguised spellings share.</summary>
 internal static partial class TellingWords
 {
-    /// <summary>Only so many letters of a word count, so that its ending does not matter.</summary>
+    /// <summary>Only so many letters of a word count, so that its ending does not matter. Doubled ones count once.</summary>
     private const int StemLength = 5;
 
     /// <summary>Cyrillic and Greek letters and digits, and the Latin letters that they resemble.</summary>
@@ -48,7 +48,7 @@ internal static partial class TellingWords
             if (isSign && before.Length > 0)
                 yield return before + word;
             else if (word.Length >= (word[0] >= '\uAC00' ? 2 : 3) && !Common.Contains(word))
-                yield return word[..Math.Min(word.Length, StemLength)];
+                yield return string.Concat(word.Where((letter, at) => at == 0 || letter != word[at - 1]).Take(StemLength));
             before = isSign ? word : "";
         }
     }

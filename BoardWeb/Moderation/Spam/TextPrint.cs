@@ -4,97 +4,98 @@ using System.Text.RegularExpressions;
 
 namespace Connect.BoardWeb.Moderation.Spam;
 
-/// <summary>A set of words or leads as sorted hashes, which are small and quick to compare.</summary>
-public sealed class Marks
-{
-    public static readonly Marks None = new([]);
-
-    private readonly int[] _sorted;
-
-    private Marks(int[] sorted) => _sorted = sorted;
-
-    public int Count => _sorted.Length;
-
-    public static Marks Of(IEnumerable<string> texts, int limit) => new([.. texts.Select(HashOf).Distinct().Take(limit).Order()]);
-
-    public Marks With(Marks other) => other.Count == 0 ? this : new([.. _sorted.Union(other._sorted).Order()]);
-
-    public Marks Without(Marks other) => SharedWith(other) == 0 ? this : new([.. _sorted.Except(other._sorted)]);
-
-    public IEnumerable<Marks> Each() => _sorted.Select(hash => new Marks([hash]));
-
-    public bool IsSame(Marks other) => _sorted.AsSpan().SequenceEqual(other._sorted);
-
-    public int SharedWith(Marks other)
-    {
-        var (shared, theirs) = (0, other._sorted);
-        for (int i = 0, j = 0; i < _sorted.Length && j < theirs.Length; )
-        {
-            var (a, b) = (_sorted[i], theirs[j]);
-            shared += a == b ? 1 : 0;
-            i += a <= b ? 1 : 0;
-            j += a >= b ? 1 : 0;
-        }
-        return shared;
-    }
-
-    /// <summary>FNV-1a, so that all nodes agree.</summary>
-    private static int HashOf(string text) => unchecked((int)text.Aggregate(2166136261, (hash, c) => (hash ^ c) * 16777619));
-}
-
 /// <summary>What is compared of a text. The order of its sentences, its formats and its spelling do not matter.</summary>
 /// <param name="Pairs">Words that follow each other.</param>
-public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads)
+/// <param name="Pitch">The words before its leads. Other text around an advertisement does not change them.</param>
+public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Marks Pitch)
 {
     /// <summary>They limit a print to about 5 KB.</summary>
     private const int MaxWords = 600,
         MaxLeads = 50;
 
-    /// <summary>With fewer words of its own, a text is judged also by what it cites.</summary>
+    /// <summary>So many words before a lead belong to it.</summary>
+    private const int PitchWords = 20;
+
+    /// <summary>With fewer words of its own, a text is judged also by the words that it cites.</summary>
     private const int FewWords = 6;
 
-    /// <summary>Its quotes, code and signature; null if it has enough to say itself.</summary>
+    /// <summary>Its quotes, code and signature; null if it has none.</summary>
     public TextPrint? Cited { get; private init; }
 
-    /// <summary>With what it cites.</summary>
-    public TextPrint Whole => Cited is null ? this : field ??= With(Cited);
+    /// <summary>With what counts of <see cref="Cited"/>.</summary>
+    public TextPrint Whole => Cited is null ? this : field ??= With(Cited, Words.Count < FewWords);
 
     /// <param name="ownHost">Links to the board are no leads.</param>
     public static TextPrint Of(string markdown, string ownHost)
     {
         var (own, cited) = (new StringBuilder(), new StringBuilder());
         var (isCode, hasEnded) = (false, false);
-        foreach (var line in markdown.ToLowerInvariant().Split('\n', StringSplitOptions.TrimEntries))
+        foreach (var line in UnmarkedQuote().Replace(markdown.ToLowerInvariant(), "\n--\n").Split('\n', StringSplitOptions.TrimEntries))
         {
             isCode ^= line.StartsWith("```", StringComparison.Ordinal) || line.StartsWith("~~~", StringComparison.Ordinal);
-            hasEnded |= EndOfMail().IsMatch(line);
+            hasEnded |= EndOfMail().IsMatch(line) || Farewell().IsMatch(line);
             var isCited = isCode || hasEnded || line.StartsWith('>') || line.EndsWith("wrote:", StringComparison.Ordinal);
-            (isCited ? cited : own).Append(line).Append('\n');
+            if (!isCited || !OfList().IsMatch(line))
+                (isCited ? cited : own).Append(line).Append('\n');
         }
-        var print = OfPart(own.ToString(), ownHost);
-        return print.Words.Count < FewWords && cited.Length > 0 ? print with { Cited = OfPart(cited.ToString(), ownHost) } : print;
+        return OfPart(own.ToString(), ownHost, withContacts: true) with
+        {
+            Cited = cited.Length > 0 ? OfPart(cited.ToString(), ownHost, withContacts: false) : null,
+        };
     }
 
-    public TextPrint With(TextPrint other) => new(Words.With(other.Words), Pairs.With(other.Pairs), Leads.With(other.Leads));
+    public TextPrint Without(TextPrint other) =>
+        new(Words.Without(other.Words), Pairs.Without(other.Pairs), Leads.Without(other.Leads), Pitch.Without(other.Words));
 
-    public TextPrint Without(TextPrint other) => new(Words.Without(other.Words), Pairs.Without(other.Pairs), Leads.Without(other.Leads));
+    public TextPrint Without(Marks leads) => new(Words, Pairs, Leads.Without(leads), Pitch);
 
     public bool IsSame(TextPrint other) => Whole.Words.IsSame(other.Whole.Words) && Whole.Leads.IsSame(other.Whole.Leads);
 
-    private static TextPrint OfPart(string text, string ownHost)
+    private TextPrint With(TextPrint other, bool withWords) =>
+        withWords
+            ? new(Words.With(other.Words), Pairs.With(other.Pairs), Leads.With(other.Leads), Pitch.With(other.Pitch))
+            : new(Words, Pairs, Leads.With(other.Leads), Pitch.With(other.Pitch));
+
+    private static TextPrint OfPart(string text, string ownHost, bool withContacts)
     {
-        var leads = new HashSet<string>();
+        var (leads, words, pitch) = (new HashSet<string>(), new List<string>(), new List<string>());
         var plain = Unseen().Replace(Uri.UnescapeDataString(WebUtility.HtmlDecode(text)), "").ToLowerInvariant();
-        var words = TellingWords.In(Spam.Leads.Take(plain, ownHost, leads)).ToList();
+        var start = 0;
+        foreach (var paragraph in Spam.Leads.Take(plain, ownHost, withContacts, leads).Split("\n\n"))
+        {
+            var pieces = Array.ConvertAll(paragraph.Split(Spam.Leads.Gap), piece => TellingWords.In(piece).ToList());
+            // A link that stands almost alone belongs to the paragraph before it.
+            if (pieces.Sum(piece => piece.Count) > 1)
+                start = words.Count;
+            foreach (var (place, piece) in pieces.Index())
+            {
+                words.AddRange(piece);
+                if (place < pieces.Length - 1)
+                    pitch.AddRange(words[Math.Max(start, words.Count - PitchWords)..]);
+            }
+        }
         var pairs = words.Zip(words.Skip(1), (first, second) => $"{first} {second}");
-        return new(Marks.Of(words, MaxWords), Marks.Of(pairs, MaxWords), Marks.Of(leads, MaxLeads));
+        return new(Marks.Of(words, MaxWords), Marks.Of(pairs, MaxWords), Marks.Of(leads, MaxLeads), Marks.Of(pitch, MaxWords));
     }
 
-    /// <summary>Formats, invisible characters, and the addresses of the board's own files and posts.</summary>
-    [GeneratedRegex(@"[*_~`\\\p{Cf}]|\(/[fptu]/[^\s()]*\)")]
+    /// <summary>Formats, invisible characters, addresses of files and posts, and people as mail programs name them.</summary>
+    [GeneratedRegex(
+        @"[*_~`\\\p{Cf}]|\(/[fptu]/[^\s()]*\)|<\s?[^\s<>@/]+@[^\s<>]+>|^[ >]*(?:[a-z-]{1,20}-by|cc):.*@.*",
+        RegexOptions.Multiline
+    )]
     private static partial Regex Unseen();
 
     /// <summary>What mail programs put before a signature, a footer or the answered email.</summary>
-    [GeneratedRegex(@"\A(?:\\?--\\?|(?:\\?_){20,}|-{3,} ?(?:original|forwarded|next) \w+ ?-{3,}|\*{0,2}from:.*@.*)\z")]
+    [GeneratedRegex(@"\A(?:\\?--\\?|(?:\\?_){20,}|\\?-{3,} ?(?:original|forwarded|next) \w+ ?-{3,}|[\\*]{0,4}from:.*@.*)\z")]
     private static partial Regex EndOfMail();
+
+    [GeneratedRegex(@"\A(?:\w{1,12} ){0,2}(?:regards|respectfully|sincerely|cheers|best|grüßen?|cordialement|saludos)[,.\\ ]*\z")]
+    private static partial Regex Farewell();
+
+    [GeneratedRegex(@"(?<!>.{0,3})\bon [^\n0-9]{0,25}[0-9][^\n]{5,120} wrote:(?![\s\\]*>)")]
+    private static partial Regex UnmarkedQuote();
+
+    /// <summary>A line that a mailing list adds to each email.</summary>
+    [GeneratedRegex(@"subscribe|mailing list|listinfo|posting.guide|groups\.google\.com/d/|scrubbed|/attachments/")]
+    private static partial Regex OfList();
 }
