@@ -106,6 +106,10 @@ public sealed class IdeaTests(MariaDbStage ring)
 
         await ada.CallAsync($"PATCH topics/{topic}/idea", new { status = "done" });
         Assert.Empty(await sam.ListAsync("assigned", "title"));
+        await sam.ReplyAsync(topic, "It still leaks");
+        Assert.Equal(["Leak"], await sam.ListAsync("assigned", "title"));
+        await ada.CallAsync($"PATCH topics/{topic}/idea", new { status = "done" });
+        Assert.Empty(await sam.ListAsync($"channels/{slug}/ideas", "title"));
         var told = (await sam.Browser.GoAsync("/notifications")).Body!.TextContent;
         Assert.Contains("assigned this topic to you", told);
         Assert.Contains("set the status of your topic to “Done”", told);

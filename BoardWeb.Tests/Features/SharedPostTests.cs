@@ -100,7 +100,7 @@ public sealed class SharedPostTests(MariaDbStage ring)
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task A_newcomer_can_correct_a_list_of_links_but_neither_add_one_nor_edit_without_end()
+    public async Task A_newcomer_can_correct_a_list_of_links_but_neither_swap_one_nor_edit_without_end()
     {
         await using var board = await BoardNode.StartAsync(ring.Server, "n8", s => s.Posts.NewMembers = new()
             {
@@ -114,15 +114,41 @@ public sealed class SharedPostTests(MariaDbStage ring)
         var post = await ann.ReplyAsync((await ann.TopicAsync("general", "Tea")).Topic, "Wirte to [us](mailto:a@tea.example)");
         await ann.CallAsync($"PUT posts/{post}/shared");
 
-        Assert.Equal(HttpStatusCode.OK, await EditAsync(""));
-        Assert.Equal(HttpStatusCode.UnprocessableEntity, await EditAsync(" or [me](mailto:b@tea.example)"));
-        Assert.Equal(HttpStatusCode.TooManyRequests, await EditAsync(" today"));
+        Assert.Equal(HttpStatusCode.OK, await EditAsync("a@tea.example)"));
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, await EditAsync("b@tea.example)"));
+        Assert.Equal(HttpStatusCode.TooManyRequests, await EditAsync("a@tea.example) today"));
 
         async Task<HttpStatusCode> EditAsync(string end)
         {
             await ben.Browser.GoAsync($"/p/{post}");
-            await ben.Browser.SendAsync("#edit", ("Body", $"Write to [us](mailto:a@tea.example){end}"));
+            await ben.Browser.SendAsync("#edit", ("Body", $"Write to [us](mailto:{end}"));
             return ben.Browser.Status;
+        }
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Removing_two_spammers_in_turn_restores_a_moved_post()
+    {
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var first = await TestAccount.NewAsync(ring, ring.A);
+        using var second = await TestAccount.NewAsync(ring, ring.A);
+        var (to, _) = await ann.TopicAsync("general", "Drinks");
+        var (from, old) = await ann.TopicAsync("general", "Tea");
+        await ann.CallAsync($"PUT posts/{old}/shared");
+        await ann.CallAsync($"PUT posts/{old}", new { body = "A guide" });
+        await mona.CallAsync($"POST topics/{from}/move", new { to });
+        var post = (Guid)(await mona.CallAsync($"GET posts/{old}"))["movedTo"]!;
+        await first.CallAsync($"PUT posts/{post}", new { body = "Pills" });
+        await second.CallAsync($"PUT posts/{post}", new { body = "Watches" });
+        Assert.Contains(second.Name, (await ann.Browser.GoAsync($"/t/{to}")).GetElementById($"p-{post}")!.TextContent);
+
+        foreach (var (spammer, text) in new[] { (second, "Pills"), (first, "A guide") })
+        {
+            await mona.CallAsync($"PUT accounts/{spammer.Id}/removal", new { reason = "spam" });
+            await ring.A.StepAsync();
+            await ring.A.RunJobAsync("shared posts");
+            Assert.Equal(text, await TextAsync(ann, post));
         }
     }
 

@@ -21,6 +21,7 @@ public sealed partial class BrowserTests
         await ada.CallAsync($"PUT posts/{post}/shared");
         await ada.CallAsync($"PUT channels/{slug}/template", new { body = "What is missing?" });
         var page = await OpenAsync(ring.A);
+        await page.SetViewportSizeAsync(1200, 1700); // so that the header covers no button
         await SignUpAsync(page, "Voter");
 
         await page.GotoAsync($"/c/{slug}");

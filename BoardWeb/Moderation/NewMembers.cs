@@ -68,9 +68,9 @@ public sealed partial class NewMembers : IDisposable
         var limits = Limits;
         if (await UntilAsync(user, cancel) is not { } until)
             return null;
-        if (LinksIn(body) is var links && links > limits.Links && links > LinksIn(before))
+        if (LinksIn(body) is { Count: var links } all && links > limits.Links && all.Except(LinksIn(before)).Any())
             return Refusal.OfBody(T["NewMemberLinks", AtMost("Links", limits.Links), links, until]);
-        if (MarkdownText.MentionsIn(body).Count is var people && people > limits.Mentions && people > MarkdownText.MentionsIn(before).Count)
+        if (MarkdownText.MentionsIn(body).Count is var people && people > limits.Mentions && GroupMentions.AddedTo(before, body).Count > 0)
             return Refusal.OfBody(T["NewMemberMentions", AtMost("People", limits.Mentions), people, until]);
         return isNew ? Count(user, "body", until) : null;
     }
@@ -125,9 +125,9 @@ public sealed partial class NewMembers : IDisposable
     public void Dispose() => _hourly.Dispose();
 
     /// <summary>
-    /// The number of links in the rendered text, including images of other sites. Links to files of this board do not count.
+    /// The links in the rendered text, including images of other sites. Links to files of this board do not count.
     /// </summary>
-    private static int LinksIn(string body) => Link().Count(MarkdownText.ToHtml(body));
+    private static List<string> LinksIn(string body) => [.. Link().Matches(MarkdownText.ToHtml(body)).Select(link => link.Value)];
 
     private Refusal? Count(ClaimsPrincipal user, string field, string until)
     {
@@ -177,6 +177,6 @@ public sealed partial class NewMembers : IDisposable
 
     private static string AtMost(string what, int number) => number == 0 ? T[$"AtMost.{what}.None"] : T.Count($"AtMost.{what}", number);
 
-    [GeneratedRegex("<a href=\"(?:https?:|mailto:)", RegexOptions.CultureInvariant)]
+    [GeneratedRegex("<a href=\"(?:https?:|mailto:)[^\"]*", RegexOptions.CultureInvariant)]
     private static partial Regex Link();
 }

@@ -92,6 +92,7 @@ public static class RestrictionKind
             Versions => "who may read earlier versions of posts (after a moderator's edit, a change of readers or a hidden version)",
             Erasures => "erasures (of a drawing, a document, a ride or an account)",
             StaffNotes => "notes for staff or disputed posts",
+            Traces => "erased traces of closed accounts (such as sign-ins, invitation labels and edits of shared posts)",
             _ => kind,
         };
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
@@ -21,7 +22,19 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     /// <summary>Null unless the channel is for ideas or support.</summary>
     public string? KindOf(Guid channel) => _kinds.GetValueOrDefault(channel);
 
-    public string StatusOf(Guid topic) => IdeaKinds.StatusIn(_state.Latest.GetValueOrDefault((topic, IdeaKinds.Status)));
+    public string StatusOf(Guid topic) => IdeaKinds.StatusIn(_state.Latest.GetValueOrDefault((topic, IdeaKinds.Status)).Value);
+
+    /// <summary>A finished request needs work again while its last post is a later one of its author.</summary>
+    public bool NeedsWork(TopicEntry? topic) =>
+        topic is not null
+        && (
+            !Idea.IsFinished(StatusOf(topic.Id))
+            || (
+                KindOf(topic.Channel) == IdeaChannels.Support.Name
+                && topic.LatestAuthor == topic.Author
+                && topic.Latest > _state.Latest.GetValueOrDefault((topic.Id, IdeaKinds.Status)).Id
+            )
+        );
 
     /// <summary>The stored account, which can have been merged or closed since.</summary>
     public Guid? AssigneeOf(Guid topic) => _state.IdIn(topic, IdeaKinds.Assignee);
@@ -89,20 +102,20 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     private Task<List<Decision>> LatestAsync(string property, CancellationToken cancel) =>
         database.ReadAsync(c => decisions.Latest(c, property, "", int.MaxValue), cancel);
 
-    private sealed class State(ImmutableDictionary<(Guid Topic, string Property), string> latest)
+    private sealed class State(ImmutableDictionary<(Guid Topic, string Property), (Guid Id, string? Value)> latest)
     {
-        public static readonly State Empty = new(ImmutableDictionary<(Guid, string), string>.Empty);
+        public static readonly State Empty = new(ImmutableDictionary<(Guid, string), (Guid, string?)>.Empty);
 
-        public ImmutableDictionary<(Guid Topic, string Property), string> Latest => latest;
+        public ImmutableDictionary<(Guid Topic, string Property), (Guid Id, string? Value)> Latest => latest;
 
         /// <summary>The topics by the account or topic that their property names.</summary>
         public ILookup<(string Property, Guid? Id), Guid> Naming =>
-            field ??= latest.ToLookup(each => (each.Key.Property, IdIn(each.Value)), each => each.Key.Topic);
+            field ??= latest.ToLookup(each => (each.Key.Property, IdIn(each.Value.Value)), each => each.Key.Topic);
 
-        public Guid? IdIn(Guid topic, string property) => IdIn(latest.GetValueOrDefault((topic, property)));
+        public Guid? IdIn(Guid topic, string property) => IdIn(latest.GetValueOrDefault((topic, property)).Value);
 
         public State With(IEnumerable<Decision> decided) =>
-            new(latest.SetItems(decided.Select(d => KeyValuePair.Create((d.Subject, d.Property), d.Value))));
+            new(latest.SetItems(decided.Select(d => KeyValuePair.Create((d.Subject, d.Property), (d.Id, (string?)d.Value)))));
 
         private static Guid? IdIn(string? value) => Guid.TryParse(value, out var id) ? id : null;
     }

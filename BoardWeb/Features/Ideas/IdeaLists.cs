@@ -53,7 +53,7 @@ public sealed class IdeaLists(
                 : places
                     .SelectMany(id => table.Pinned(id, user, table.Count).Concat(table.Recent(id, user, null, table.Count)))
                     .Select(place => place.Topic)
-                    .Where(topic => view is null ? !Idea.IsFinished(ideas.StatusOf(topic)) : ideas.StatusOf(topic) == view);
+                    .Where(topic => view is null ? ideas.NeedsWork(table.ListedEntryOf(topic)) : ideas.StatusOf(topic) == view);
         return await PageAsync(found, byVotes: channel.Extra == IdeaChannels.Ideas, user, after, limit, cancel);
     }
 
@@ -80,7 +80,7 @@ public sealed class IdeaLists(
     private IEnumerable<Guid> AssignedTo(Viewer viewer) =>
         from account in viewer.Account is { } me ? merged.WithParts(me) : []
         from topic in ideas.AssignedTo(account)
-        where !Idea.IsFinished(ideas.StatusOf(topic))
+        where ideas.NeedsWork(directory.Known.ListedEntryOf(topic))
         where directory.Known.ShownEntryOf(viewer, topic) is { Readers: not null } entry && ideas.KindOf(entry.Channel) is not null
         select topic;
 

@@ -77,10 +77,16 @@ public sealed class IdeaWriter(
         if (person is null && !string.IsNullOrEmpty(name))
             return Refusal.Invalid("assignee", T["SearchNoPerson", name]);
 
+        // Finishing a request again takes it off the list to which a later post has brought it back.
+        Change[] again =
+            topic.State[IdeaKinds.Status] is { } last && last.Value == status && Idea.IsFinished(last.Value) && topic.LastPost > last.Id
+                ? [new(topic.Id, IdeaKinds.Status, last.Value) { After = topic.LastPost }]
+                : [];
         return await decisions.SaveAsync(
             user,
             null,
             [
+                .. again,
                 .. Changed(IdeaKinds.Status, status == IdeaKinds.Open ? "" : status, topic.AuthorId),
                 .. Changed(IdeaKinds.Assignee, person is { } chosen ? DecisionProperty.IdText(chosen) : name, person),
             ]

@@ -32,9 +32,17 @@ public sealed class WithdrawnEdits(
         if (withdrawn.Count == 0 || (await posts.UncheckedAsync(copies, cancel)).Values.MinBy(p => p.IsDeleted) is not { } post)
             return;
 
+        // Moves, and the taking back of a later edit, repeat a text under another name. Its first version says whose it is.
+        var original = (await posts.OriginalAsync(edits[0].Post, cancel))?.Body;
+        var sources = edits.DistinctBy(e => e.Body).Intersect(withdrawn).Where(e => e.Body is [_, ..] && e.Body != original).ToList();
+        withdrawn = [.. withdrawn.Union(edits.Where(edit => edit.ById != post.AuthorId && SourceOf(edit) != edit))];
+
         var choices = await database.ReadAsync(c => decisions.History(c, copies, DecisionProperty.Version), cancel);
         var states = await database.ReadAsync(c => decisions.Of(c, [.. withdrawn.SelectMany(e => new[] { e.Id, e.ById })]), cancel);
-        var text = await EarlierTextAsync(post, edits, withdrawn, new(choices, post.AuthorId), cancel);
+        var text =
+            post.IsDeleted || edits[^1].Body != post.Body || !withdrawn.Contains(edits[^1]) || !sources.Contains(SourceOf(edits[^1]))
+                ? null
+                : await EarlierTextAsync(post, edits, withdrawn, original, new(choices, post.AuthorId), cancel);
         var reverting = text is null
             ? null
             : await posting.PlanEditAsync(post, DeciderOf(edits[^1]), text, "", cancel, CoauthorMark.Contributes);
@@ -44,9 +52,11 @@ public sealed class WithdrawnEdits(
         if (reverting is not null || Rows(() => Guid.Empty).Any())
             await writes.WriteAsync(new(next => [.. reverting?.Invoke(next) ?? [], .. Rows(next)]) { After = post.State.Newest });
 
+        Revision SourceOf(Revision edit) => sources.Find(source => source.Body == edit.Body) ?? edit;
+
         // Never the post's author, whose own choice of hidden versions it would replace.
         Guid DeciderOf(Revision edit) =>
-            states.GetValueOrDefault(edit.ById)?[Removal.Property]?.ById is { } by && by != post.AuthorId ? by : edit.ById;
+            states.GetValueOrDefault(SourceOf(edit).ById)?[Removal.Property]?.ById is { } by && by != post.AuthorId ? by : edit.ById;
 
         IEnumerable<NewRow> Rows(Func<Guid> next)
         {
@@ -55,8 +65,9 @@ public sealed class WithdrawnEdits(
                 var hides = HiddenVersions.ValueOf(edit.Id, hidden: true);
                 if (!choices.Exists(choice => choice.ById != post.AuthorId && choice.Value == hides))
                     yield return new NewDecision(next(), edit.Post, DecisionProperty.Version, hides, DeciderOf(edit), "");
-                if (erases.GetValueOrDefault(edit.ById) && !states.ContainsKey(edit.Id))
-                    yield return new NewDecision(next(), edit.Id, DecisionProperty.Erased, Erasure.Post, edit.ById, Erasure.AccountClosed);
+                var writer = erases.GetValueOrDefault(edit.ById) ? edit.ById : SourceOf(edit).ById;
+                if (erases.GetValueOrDefault(writer) && !states.ContainsKey(edit.Id))
+                    yield return new NewDecision(next(), edit.Id, DecisionProperty.Erased, Erasure.Post, writer, Erasure.AccountClosed);
             }
         }
     }
@@ -66,20 +77,21 @@ public sealed class WithdrawnEdits(
         PostView post,
         List<Revision> edits,
         List<Revision> withdrawn,
+        string? original,
         HiddenVersions hidden,
         CancellationToken cancel
     )
     {
-        var (current, kept) = (edits[^1], edits.FindLastIndex(edit => !withdrawn.Contains(edit)));
-        if (post.IsDeleted || current.Body != post.Body || edits.Except(withdrawn).Any(edit => edit.Body == post.Body))
-            return null;
-        var original = (await posts.OriginalAsync(edits[0].Post, cancel))?.Body;
+        var (current, kept) = (edits.First(edit => edit.Body == post.Body), edits.FindLastIndex(edit => !withdrawn.Contains(edit)));
         var (version, place, text) =
             kept < 0 ? (edits[0].Post, edits[0].Post, original) : (edits[kept].Id, edits[kept].Post, edits[kept].Body);
-        if (original == post.Body || string.IsNullOrEmpty(text))
+        if (text == post.Body || string.IsNullOrEmpty(text))
             return null;
         if (CoauthorMark.OnlyAdds(text, post.Body))
             return text;
+        // A moved post begins with its last text.
+        if (place != post.Id && (await posts.OriginalAsync(post.Id, cancel))?.Body == text && !hidden.Contains(post.Id))
+            place = post.Id;
         // What others than spammers have taken out stays out.
         var mayReturn =
             directory.Removals.Covers(current.Id, current.ById)
