@@ -79,8 +79,7 @@ public sealed class EventTests(MariaDbStage ring)
             }
         );
         await ann.CallAsync($"POST topics/{made.Topic}/move", new { title = "Moved", channel = slug });
-        var moved = (await ann.CallAsync($"GET posts/{made.Post}"))["movedTo"];
-        var single = Assert.Single(await ReadCalendarAsync(ann, $"/p/{moved}/event.ics"))!;
+        var single = Assert.Single(await ReadCalendarAsync(ann, $"/p/{made.Post}/event.ics"))!;
         Assert.Equal($"{events[0]!["uid"]} CANCELLED", $"{single["uid"]} {single["status"]}");
     }
 

@@ -32,6 +32,7 @@ public static class RestrictionKind
         NameServers = "name servers on the nodes (first replace the delegation, and run: connect dns off)",
         Copies = "erased copies of texts",
         Traces = "erased sign-ins and invitation labels",
+        Events = "erasing events and their answers",
         Clocks = "changes with a time in the future",
         ProgramAccess = CredentialKinds.ProgramAccess;
 
@@ -71,7 +72,7 @@ public static class RestrictionKind
             Bans or ReadOnly or Versions or Erasures or Names or Writers or Tokens or Merges or Removals or MembersOnly => 12,
             MailHost or SeparateLinks => 20,
             Copies or Clocks or ProgramAccess => 19,
-            NameServers => 22,
+            NameServers or Events => 22,
             ReportCopies => 20,
             FilesInBucket or LargeFiles or DoubledParts or UncheckedFiles or Addresses => 21,
             Traces => 22,

@@ -89,6 +89,8 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         await side.CallAsync($"PUT topics/{own}/timers", new { lockDaysAfterAnswer = 1 });
         await side.CallAsync($"PUT topics/{exempt}/timers", new { lockDaysAfterAnswer = 0 });
         await side.CallAsync($"DELETE topics/{takenBack}/answer");
+        var (source, merged) = (await AnsweredAsync(), await side.TopicAsync(channel: slug));
+        await side.MoveAsync(source, merged);
         await side.CallAsync($"PUT channels/{slug}/timers", new { lockDaysAfterAnswer = 2 });
 
         foreach (
@@ -103,7 +105,7 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
             var locked = (await side.Replica.AllAsync())
                 .Where(row => row["property"] == "locked")
                 .Select(row => Guid.Parse(row["subject_id"]));
-            Assert.Equal(expected, new[] { old, own, usual, exempt, takenBack }.Intersect(locked));
+            Assert.Equal(expected, new[] { old, own, usual, exempt, takenBack, merged }.Intersect(locked));
         }
 
         async Task<Guid> AnsweredAsync()
@@ -130,6 +132,34 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
 
         foreach (var call in (string[])[$"GET posts/{post}/event", $"GET topics/{topic}/timers"])
             Assert.Equal($"{await sides.A.CallAsync(call)}", $"{await sides.B.CallAsync(call)}");
+    }
+
+    [Fact]
+    public async Task A_cancellation_follows_a_post_that_the_other_side_has_moved()
+    {
+        var sides = await timed.OnAsync(stage);
+        var @event = new { startsAt = In(900) };
+        var made = await sides.A.CallAsync(
+            "POST channels/general/topics",
+            new
+            {
+                title = "Launch",
+                body = "All hands",
+                @event,
+            }
+        );
+        await sides.ExchangeAsync();
+        var other = await sides.A.TopicAsync();
+        await sides.A.MoveAsync((Guid)made["id"]!, other);
+        await sides.B.CallAsync($"PUT posts/{made["postId"]}/event", new { @event.startsAt, cancelled = true });
+        await RunAsync(sides.B, Reminders, hours: 1);
+
+        await sides.ExchangeAsync();
+        await RunAsync(sides.B, Reminders);
+        await sides.ExchangeAsync();
+
+        Assert.Contains("<event-card class=\"cancelled\"", await sides.A.ReadAsync(other, sides.Guest));
+        Assert.Contains(await sides.A.Replica.AllAsync(), row => row.Table == "restriction" && row["kind"].Contains("events"));
     }
 
     [Fact, Trait("Run", "all")]
@@ -178,6 +208,7 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
 
         var other = await sides.A.TopicAsync();
         await sides.A.MoveAsync(topic, other);
+        Assert.Contains($"{other}", (await sides.A.Board.GetAsync(sides.Guest, $"/p/{post}/event")).Location);
         await RunAsync(sides.A, Reminders);
         address = $"posts/{await sides.A.IdAsync(post)}/event";
         await sides.A.CallAsync($"DELETE {address}");

@@ -46,10 +46,7 @@ public sealed class AnswerReader(BoardDatabase database, ChangeFeed feed, TopicD
             ? []
             : from answer in await OfAsync(topics.Where(_marked.ContainsKey), cancel)
             where answer.Value.Shown is not null
-            select (
-                answer.Key,
-                (TopicDetail)new Answered(answer.Key, answer.Value.Shown!.Value) { AcceptedAt = Uuid7.TimeOf(answer.Value.Latest) }
-            );
+            select (answer.Key, (TopicDetail)new Answered(answer.Key, answer.Value.Shown!.Value) { AcceptedAt = answer.Value.ChosenAt });
 
     public Task<List<Guid>> BetweenAsync(DateTimeOffset first, DateTimeOffset last, CancellationToken cancel) =>
         database.ReadAsync(c => AnswerTable.TopicsBetween(c, Uuid7.LowestAt(first), Uuid7.LowestAt(last)), cancel);

@@ -21,6 +21,9 @@ public sealed record TopicAnswer(Guid Question, Guid? Chosen, bool IsShown, Guid
     public static readonly TopicAnswer None = new(Guid.Empty, null, false, Guid.Empty, []);
 
     public Guid? Shown => IsShown ? Chosen : null;
+
+    /// <summary>When the latest choice was made in this topic; null if it came with a move.</summary>
+    public DateTimeOffset? ChosenAt { get; init; }
 }
 
 /// <summary>
@@ -110,7 +113,10 @@ public static class AnswerTable
                         latest.IsPublic,
                         Ids.Of(latest.Id),
                         [.. rows.Select(row => Ids.Of(row.Post)).Distinct()]
-                    );
+                    )
+                    {
+                        ChosenAt = latest.MovedFrom is null ? Uuid7.TimeOf(Ids.Of(latest.Id)) : null,
+                    };
                 }
             );
 

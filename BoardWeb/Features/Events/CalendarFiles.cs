@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Forum.Moves;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Ical.Net;
@@ -45,8 +46,9 @@ internal static partial class CalendarFiles
         return FileOf(calendar, found, context, "events.ics");
     }
 
-    private static async Task<IResult> OfOneAsync(Guid id, HttpContext context, EventReader events) =>
-        await events.FindAsync(id, context.User, context.RequestAborted) is { } found
+    private static async Task<IResult> OfOneAsync(Guid id, HttpContext context, EventReader events, MovedPlaces moved) =>
+        await events.FindAsync(await moved.FindMovedAsync(id, context.RequestAborted) ?? id, context.User, context.RequestAborted)
+            is { } found
             ? FileOf(new(), [found], context, "event.ics")
             : Results.NotFound();
 

@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Tables;
@@ -22,7 +23,9 @@ internal sealed class EventField(TimeProvider time) : ITopicField
     }
 
     private static TopicAddition AdditionOf(EventPlan plan) =>
-        new(CoreTables.TopicEvent.Step, EventTable.TextOf(plan), ids => [plan.ToRow(ids.Next(), ids.Post, ids.Author)])
+        new(CoreTables.TopicEvent.Step, EventTable.TextOf(plan), ids =>
+            [plan.ToRow(ids.Next(), ids.Post, ids.Author), new NewRestriction(ids.Next(), RestrictionKind.Events)]
+        )
         {
             Text = plan.Place,
         };

@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
@@ -6,13 +7,16 @@ using Connect.BoardWeb.Reading.Notifications;
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>Adds the title, the time and the place to notifications, as far as the reader can see them now.</summary>
-internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics) : INoticeDetails
+internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, MovedPlaces moved) : INoticeDetails
 {
     public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
     {
         if (items.Select(PostOf).OfType<Guid>().ToHashSet() is not { Count: > 0 } ids)
             return items;
         var found = await posts.FindAsync(ids, user, cancel);
+        foreach (var id in ids.Where(id => found.GetValueOrDefault(id)?.IsDeleted != false))
+            if (await moved.FindShownAsync(id, user, cancel) is { } copy)
+                found[id] = copy;
         var places = await topics.FindAsync([.. found.Values.Select(post => post.Topic).Distinct()], user, cancel);
         return items.ConvertAll(Described);
 

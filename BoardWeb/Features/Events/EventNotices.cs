@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations;
@@ -19,6 +20,7 @@ internal sealed class EventNotices(
     EventDirectory events,
     Attendance attendance,
     PostReader posts,
+    MovedPlaces moved,
     AccountReader accounts,
     TopicDirectory directory,
     BoardDatabase database,
@@ -45,8 +47,8 @@ internal sealed class EventNotices(
     private static readonly TimeSpan Early = TimeSpan.FromHours(24),
         Late = TimeSpan.FromHours(1);
 
-    /// <summary>The rows of events whose people have been told, with the version of their answers.</summary>
-    private HashSet<(Guid Row, long Answers)> _told = [];
+    /// <summary>The events whose people have been told, with the version of their answers.</summary>
+    private HashSet<(StoredEvent Event, long Answers)> _told = [];
 
     public IEnumerable<Job> Jobs => [Job.Every("event reminders", TimeSpan.FromMinutes(1), RunAsync)];
 
@@ -68,11 +70,13 @@ internal sealed class EventNotices(
     {
         if (!sender.IsThisNode || writes.WhyNotWritable(CoreTables.TopicEvent.Step) is not null)
             return;
-        var (now, told) = (time.GetUtcNow(), new HashSet<(Guid, long)>());
+        var (now, told) = (time.GetUtcNow(), new HashSet<(StoredEvent, long)>());
         // People also learn of a cancellation if the post was deleted afterwards.
         foreach (var stored in events.Since(now).Where(each => each.IsPublic || each.Plan.State != EventPlan.Planned))
         {
-            var version = (stored.Id, attendance.VersionOf(stored.Post));
+            var version = (stored, attendance.VersionOf(stored.Post));
+            if (!stored.IsPublic && !_told.Contains(version))
+                await CarryEndAsync(stored, cancel);
             var isSettled = Uuid7.TimeOf(stored.Id) + AfterChange <= now;
             if ((isSettled && !_told.Contains(version)) || (now < stored.Plan.StartsAt && stored.Plan.StartsAt - Early <= now))
                 await NotifyAsync(stored, now, cancel);
@@ -80,6 +84,20 @@ internal sealed class EventNotices(
                 told.Add(version);
         }
         _told = told;
+    }
+
+    /// <summary>A node can cancel an event while another one moves its post. Only the state follows, so no words get new readers.</summary>
+    private async Task CarryEndAsync(StoredEvent ended, CancellationToken cancel)
+    {
+        if (
+            await moved.FindShownAsync(ended.Post, Viewer.Staff, cancel) is { } copy
+            && PostEvent.Of(copy) is { Plan: { State: EventPlan.Planned } plan } there
+            && RowOrder.IsAfter(ended.Id, there.Version)
+        )
+        {
+            var carried = ended.Plan.IsCancelled ? plan with { State = EventPlan.Cancelled } : plan.AsRemoved();
+            await writes.WriteAsync(new(next => [carried.ToRow(next(), copy.Id, Guid.Empty)]) { After = ended.Id });
+        }
     }
 
     private async Task NotifyAsync(StoredEvent stored, DateTimeOffset now, CancellationToken cancel)

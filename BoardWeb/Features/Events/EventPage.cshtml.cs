@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
 using Microsoft.AspNetCore.Mvc;
@@ -7,7 +8,8 @@ namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>One event: the form to answer, and who goes. People answer a list of events faster than they may post.</summary>
 [RateLimit("event", burst: 30, everySeconds: 2)]
-public sealed class EventPageModel(EventReader events, Attendance attendance, EventWriter writer, PostReader posts) : BoardPage
+public sealed class EventPageModel(EventReader events, Attendance attendance, EventWriter writer, PostReader posts, MovedPlaces moved)
+    : BoardPage
 {
     private const int PageSize = 200;
 
@@ -28,7 +30,9 @@ public sealed class EventPageModel(EventReader events, Attendance attendance, Ev
     {
         // Notifications also lead here after the event was removed or moved.
         if (await events.FindAsync(id, User, cancel) is not { } found)
-            return await posts.FindAsync(id, User, cancel) is null ? NotFound() : LocalRedirect($"/p/{id}");
+            return (await moved.FindShownAsync(id, User, cancel) ?? await posts.FindAsync(id, User, cancel)) is { } post
+                ? LocalRedirect(post.Address)
+                : NotFound();
         Shown = found;
         WhyNot = (await writer.WhyNotAnswerAsync(User, found, cancel))?.Reason;
         (People, Next) = await attendance.PageAsync(found.Post, User, Before, PageSize, cancel);

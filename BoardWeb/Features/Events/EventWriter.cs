@@ -20,7 +20,12 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
     public static IReadOnlyList<NewRow> Rows(Func<Guid> next, PostView post, Guid by, EventPlan plan)
     {
         var what = plan.State == EventPlan.Planned ? "event changed" : $"event {plan.State}";
-        return [plan.ToRow(next(), post.Id, by), .. PostPermissions.Logged(next, post, by, RevisionKind.Edit, what)];
+        return
+        [
+            plan.ToRow(next(), post.Id, by),
+            new NewRestriction(next(), RestrictionKind.Events),
+            .. PostPermissions.Logged(next, post, by, RevisionKind.Edit, what),
+        ];
     }
 
     /// <summary>Why the user cannot add or change the event of this post; null if they can. Lists show an event under the title of its

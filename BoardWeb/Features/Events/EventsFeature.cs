@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations.Webhooks;
@@ -27,7 +28,10 @@ internal sealed class EventsFeature : Feature
         services.AddSingleton(EventNotices.Reminder).AddSingleton(EventNotices.Changed).AddSingleton(EventNotices.Cancelled);
         services.AddSingleton(HookOf("event.changed", CoreTables.TopicEvent, () => T["Events.HookChanged"]));
         services.AddSingleton(HookOf("event.answered", CoreTables.EventAnswer, () => T["Events.HookAnswered"]));
-        services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Events/_NewEvent.cshtml"));
+        services.AddSingleton(p => new PagePart(PageSlot.NewTopic, "/Features/Events/_NewEvent.cshtml")
+        {
+            Applies = (_, _) => p.GetRequiredService<WriteBatcher>().AllHave(CoreTables.TopicEvent.Step),
+        });
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Events/_EventLink.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Events/_EventFiles.cshtml") { Applies = HasEvent });
         services.AddSingleton(p => TabOf(p.GetRequiredService<EventDirectory>()));

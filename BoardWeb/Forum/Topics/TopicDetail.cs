@@ -14,7 +14,7 @@ public abstract record TopicDetail
     /// <summary>The post that answers the topic, if this detail says so. Search engines then get the topic as a question.</summary>
     public virtual Guid? AcceptedAnswer => null;
 
-    /// <summary>When the <see cref="AcceptedAnswer"/> was chosen.</summary>
+    /// <summary>When the <see cref="AcceptedAnswer"/> was chosen; null if that was in another topic.</summary>
     public DateTimeOffset? AcceptedAt { get; init; }
 }
 
