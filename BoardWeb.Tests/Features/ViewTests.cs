@@ -141,6 +141,8 @@ public sealed class ViewTests(MariaDbStage ring, MySqlStage mysql)
         using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
         var topic = await ring.TopicAsync();
         await ring.A.ViewAsync(topic, 3);
+        using var unsaved = ring.A.Visitor();
+        await unsaved.ViewAsync($"/t/{topic}");
         await mona.Browser.GoAsync($"/t/{topic}/settings");
         Assert.Null((await mona.Browser.SendAsync("#reset-views")).QuerySelector("#figures"));
         await ring.A.ViewAsync(topic);
@@ -157,7 +159,13 @@ public sealed class ViewTests(MariaDbStage ring, MySqlStage mysql)
         const int Rows = ViewTable.RowsAtOnce + 1;
         var (large, after) = (await ring.TopicAsync(), await ring.TopicAsync());
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        var views = new ViewDirectory(ring.A.Service<BoardDatabase>(), ring.A.Service<ViewTable>(), ring.A.Service<ChangeFeed>(), time);
+        var views = new ViewDirectory(
+            ring.A.Service<BoardDatabase>(),
+            ring.A.Service<ViewTable>(),
+            new(),
+            ring.A.Service<ChangeFeed>(),
+            time
+        );
         await ImportAsync(ring, after, (1, 5));
         var id = $"CONCAT(LEFT(0x{large:N}, 12), UNHEX(LPAD(HEX(seq), 8, '0')))";
         await ring.SqlAsync(c => c.Execute($"INSERT INTO topic_view SELECT {id}, 0, 0x{large:N}, 1 FROM seq_1_to_{Rows}"));

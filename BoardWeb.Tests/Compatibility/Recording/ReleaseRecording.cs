@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Moderation.Providers;
 using Connect.BoardWeb.Tests.Api;
@@ -70,6 +71,9 @@ public sealed class ReleaseRecording(MariaDbStage stage, MySqlStage mysql)
         await SampleOwner.AddAsync(recorder);
         // A required provider would end the sample's passwords. This row is left on a board that has had one.
         await stage.A.Service<WriteBatcher>().WriteAsync(new(next => [new ProviderCheck(member.Id).ToRow(next())]));
+        // Only a partition holds a grant. This row is left when an administrator has confirmed one.
+        var act = Guid.Parse(await stage.SqlAsync(c => c.QueryFirst<string>("SELECT HEX(id) FROM act WHERE gives ORDER BY id DESC")));
+        await stage.A.Service<WriteBatcher>().WriteAsync(new(next => [new NewHold(next(), act, NewHold.Confirmed, act)]));
         await SampleFiles.AddAsync(recorder, bucket);
         await DoDaemonsWorkAsync();
         return await recorder.WithAnswersAsync(new(stage.Token, member.Name, secondFactor, conversation, privateTopic, [], []));

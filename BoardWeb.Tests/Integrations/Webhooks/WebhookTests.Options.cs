@@ -239,6 +239,32 @@ public sealed partial class WebhookTests
         Assert.Equal(1, data["event.answered"].GetProperty("event").GetProperty("going").GetInt32());
     }
 
+    [Fact]
+    public async Task An_edit_of_a_shared_post_names_its_editor_and_only_programs_get_it_days_later()
+    {
+        await using var receiver = await WebhookReceiver.StartAsync();
+        var stage = await stages.BeginAsync();
+        var (_, post) = await stage.TopicAsync("Packing list");
+        await CallAsync(stage, $"PUT posts/{post}/shared");
+        var program = await HookAsync(stage, $"{receiver.Url}/program", ["post.changed"]);
+        var chat = await HookAsync(stage, $"{receiver.Url}/chat", ["post.changed"], "slack");
+        using var ben = await stage.MemberAsync("Benedikt");
+        await JsonAsync(await ben.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = "Rope" }));
+        await receiver.WaitAsync(2).WithJobAsync("webhooks", stage.A);
+
+        var got = receiver.Deliveries.ToDictionary(d => d.Path);
+        Assert.Contains("Benedikt: Rope", got["/chat"].Body);
+        Assert.Equal("Benedikt", got["/program"].Data.GetProperty("post").GetProperty("editor").GetString());
+        var late = new WebhookTask(post, post, 0, "post.changed", 0, null, DateTimeOffset.UtcNow.AddDays(2));
+        Assert.NotNull(await SendLateAsync(program));
+        Assert.Null(await SendLateAsync(chat));
+
+        async Task<WebhookResponse?> SendLateAsync(Guid hook) =>
+            await stage
+                .A.Service<WebhookSender>()
+                .SendAsync((await stage.A.Service<WebhookReader>().FindAsync(hook, default))!, late, default);
+    }
+
     private static string TitleIn(Delivery delivery) => delivery.Data.GetProperty("topic").GetProperty("title").GetString()!;
 
     /// <param name="call">A method, and an address below <c>/api/v1/</c>.</param>

@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Features.Views;
 
 /// <summary>The saved views of all topics, so that no page needs a query for them. After a reset and on each new day, all are read again.
 /// A job reads what is too much for one step of the feed, while pages show the sums from before.</summary>
-public sealed class ViewDirectory(BoardDatabase database, ViewTable table, ChangeFeed feed, TimeProvider time)
+public sealed class ViewDirectory(BoardDatabase database, ViewTable table, ViewCounter counter, ChangeFeed feed, TimeProvider time)
     : IProjection,
         IJobSource,
         ITopicFigure
@@ -29,6 +29,7 @@ public sealed class ViewDirectory(BoardDatabase database, ViewTable table, Chang
     /// <summary>Null if all topics have been read since <see cref="_day"/> began.</summary>
     private volatile Pass? _pass;
     private DateTime _day;
+    private bool _hasNews;
 
     /// <summary>As of the feed's last step, whoever can see the topics. A change counts in the version of the table.</summary>
     public IReadOnlyDictionary<Guid, TopicViews> Known => _sums;
@@ -52,11 +53,15 @@ public sealed class ViewDirectory(BoardDatabase database, ViewTable table, Chang
             else if (row.Table == CoreTables.ImportNote)
                 imported.Add(row.IdIn("topic_id"));
             else if (row.Table == CoreTables.Decision && row.TextIn("property") == TopicKinds.ViewsReset)
+            {
                 _changed.Add(row.IdIn("subject_id"));
+                counter.Unsaved.TryRemove(row.IdIn("subject_id"), out _);
+            }
         if (imported.Count > 0)
             _changed.UnionWith(await database.ReadAsync(c => ViewTable.WithRows(c, imported), cancel));
         if (_changed.Count > waiting)
             await ReadChangedAsync();
+        Announce();
     }
 
     public Task ResetAsync(CancellationToken cancel)
@@ -84,8 +89,13 @@ public sealed class ViewDirectory(BoardDatabase database, ViewTable table, Chang
     private async Task ReadPartAsync()
     {
         await ReadChangedAsync();
-        if (_pass is not { } pass)
-            return;
+        if (_pass is { } pass)
+            await ReadAfterAsync(pass);
+        Announce();
+    }
+
+    private async Task ReadAfterAsync(Pass pass)
+    {
         var (sums, last) = await database.ReadAsync(c => table.After(c, pass.After, Today));
         Set(sums);
         _pass = last is null ? null : pass with { After = last.Value };
@@ -97,11 +107,19 @@ public sealed class ViewDirectory(BoardDatabase database, ViewTable table, Chang
     {
         foreach (var (topic, views) in sums)
         {
+            _hasNews |= Known.GetValueOrDefault(topic) != views;
             _sums[topic] = views;
             _pass?.NotFound.Remove(topic);
         }
-        if (sums.Count > 0)
-            feed.Versions.Add(CoreTables.ViewCount);
+    }
+
+    /// <summary>Once for all parts, because it outdates the pages of guests and the lists of top topics.</summary>
+    private void Announce()
+    {
+        if (!_hasNews || HasWork)
+            return;
+        _hasNews = false;
+        feed.Versions.Add(CoreTables.ViewCount);
     }
 
     /// <param name="NotFound">Those that are left at the end have lost their rows.</param>

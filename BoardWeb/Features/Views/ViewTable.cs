@@ -16,8 +16,8 @@ public sealed class ViewTable(DecisionReader decisions)
     /// <summary>The rows that one query adds up, about. Pages can wait for it.</summary>
     public const int RowsAtOnce = 20_000;
 
-    public Dictionary<Guid, TopicViews> Of(DbConnection connection, IEnumerable<Guid> topics, DateTime today) =>
-        Sums(connection, Among(topics), today);
+    public Dictionary<Guid, TopicViews> Of(DbConnection connection, List<Guid> topics, DateTime today) =>
+        Sums(connection, Among(topics), topics.Contains, today);
 
     public static IEnumerable<Guid> WithRows(DbConnection connection, IEnumerable<Guid> topics) =>
         connection.QueryOnce<byte[]>($"SELECT DISTINCT topic_id FROM topic_view WHERE topic_id {Among(topics)}").Select(Ids.Of);
@@ -27,16 +27,18 @@ public sealed class ViewTable(DecisionReader decisions)
     {
         var sql = $"SELECT topic_id FROM topic_view WHERE topic_id > @me ORDER BY topic_id LIMIT 1 OFFSET {RowsAtOnce}";
         var last = Ids.OrNull(connection.QueryOnce<byte[]>(sql, topic).FirstOrDefault());
-        return (Sums(connection, $"> 0x{topic:N} AND topic_id <= 0x{last ?? Guid.AllBitsSet:N}", today), last);
+        var end = last ?? Guid.AllBitsSet;
+        return (Sums(connection, $"> 0x{topic:N} AND topic_id <= 0x{end:N}", id => id > topic && id <= end, today), last);
     }
 
     private static string Among(IEnumerable<Guid> topics) => $"IN ({string.Join(',', topics.Select(topic => $"0x{topic:N}"))})";
 
-    private Dictionary<Guid, TopicViews> Sums(DbConnection connection, string topics, DateTime today)
+    private Dictionary<Guid, TopicViews> Sums(DbConnection connection, string topics, Func<Guid, bool> isAsked, DateTime today)
     {
         var afterResets = string.Concat(
             RowOrder
                 .LatestFirst(decisions.All(connection, TopicKinds.ViewsReset), reset => reset.Id)
+                .Where(reset => isAsked(reset.Subject))
                 .DistinctBy(reset => reset.Subject)
                 .Select(reset => Guid.TryParse(reset.Value, out var at) ? $" AND (topic_id <> 0x{reset.Subject:N} OR id > 0x{at:N})" : "")
         );

@@ -50,7 +50,7 @@ public sealed class WebhookPayloads(
         var channel = topic is null ? null : await channels.FindAsync(topic.Channel, Identity.Guest, cancel);
         var data = new Dictionary<string, object?> { ["topic"] = topic is null ? null : Of(topic, channel), ["post"] = Of(post) };
         var isShown = topic is { IsHidden: false, IsEmpty: false, Removal: null };
-        var text = isShown && !post.IsDeleted ? Words(post.Author, Excerpt.Of(post.ShownBody).Text) : null;
+        var text = isShown && !post.IsDeleted ? Words(CoauthorOf(post)?.By ?? post.Author, Excerpt.Of(post.ShownBody).Text) : null;
         if (type == WebhookEvent.PostChanged)
             data["change"] = id;
         if (report is not null)
@@ -106,12 +106,18 @@ public sealed class WebhookPayloads(
             post.Topic,
             post.Author,
             post.AuthorId,
+            editor = CoauthorOf(post)?.By,
+            editorId = CoauthorOf(post)?.ById,
             body = post.IsDeleted ? null : post.Body,
             createdAt = post.CreatedAt,
             deleted = post.IsDeleted,
             edited = post.State.EditedAt is not null,
             url = UrlOf(post),
         };
+
+    /// <summary>The last edit of a shared post, unless its author made it.</summary>
+    private static Revision? CoauthorOf(PostView post) =>
+        post is { IsDeleted: false, State.Edit: { } edit } && CoauthorMark.IsOn(edit.Id) ? edit : null;
 
     private string UrlOf(PostView post) => $"{Board}/t/{post.Topic}?at={post.Id}#p-{post.Id}";
 }

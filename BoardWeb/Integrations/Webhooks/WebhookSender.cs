@@ -22,7 +22,8 @@ public sealed class WebhookSender(
 {
     /// <returns>Null if the event is not public, or not for this webhook. Each attempt decides that anew.</returns>
     public async Task<WebhookResponse?> SendAsync(Webhook hook, WebhookTask task, CancellationToken cancel) =>
-        await ReadAsync(hook, task, cancel) is { } payload
+        !IsStale(hook, task)
+        && await ReadAsync(hook, task, cancel) is { } payload
         && await limits.AllowAsync(hook.Options, payload.Topic, cancel)
         && (!hook.Options.IsForChat || (payload.Message is not null && !await RepeatsTopicAsync(hook, task, payload.Topic, cancel)))
             ? await SendAsync(hook, task.Id, payload, cancel)
@@ -67,6 +68,10 @@ public sealed class WebhookSender(
         (answer.IsAccepted ? metrics.HooksDelivered : metrics.HooksFailed).Inc();
         return answer;
     }
+
+    /// <summary>After weeks with an earlier release, a chat must not get all that it has missed.</summary>
+    private static bool IsStale(Webhook hook, WebhookTask task) =>
+        hook.Options.IsForChat && (task.First ?? task.Due) - Uuid7.TimeOf(task.Id) > WebhookRules.GiveUpAfter;
 
     /// <summary>Chats get the language of the board. The task keeps the language in which it began.</summary>
     private Task<WebhookPayload?> ReadAsync(Webhook hook, WebhookTask task, CancellationToken cancel) =>
