@@ -169,7 +169,7 @@ public sealed class OurPeopleTests(OrganizationStage stage) : IClassFixture<Orga
         await rescuer.Browser.SignInAsync("administrator", Ring.Token);
         Has(await rescuer.Browser.GoAsync(Page), leaver.Name);
         await stage.StartProviderAsync();
-        await stage.AfterAsync(35);
+        await stage.AfterAsync(34.5);
         Assert.True(await ann.IsInAsync());
 
         await stage.AfterAsync(39);
@@ -195,12 +195,16 @@ public sealed class OurPeopleTests(OrganizationStage stage) : IClassFixture<Orga
 
         // Somebody who avoids the provider keeps their account, but not its groups.
         Assert.True(await ReadsAsync("lab"));
+        var added = await WithPasswordAsync();
+        await stage.Calls.CallAsync($"PATCH groups/{group}/members", new { add = new[] { added.Name } });
+        Has(await Admin.GoAsync($"/g/{group}"), "provider decides who is in this group");
         await stage.AfterAsync(24);
         Has(await ann.Browser.GoAsync("/notifications"), Warning);
         Has(await ann.Browser.GoAsync("/c/lab"), "Laboratory");
         await stage.AfterAsync(32);
         await ann.Browser.GoAsync("/c/lab");
-        Assert.Equal(HttpStatusCode.NotFound, ann.Browser.Status);
+        await added.Browser.GoAsync("/c/lab");
+        Assert.Equal((HttpStatusCode.NotFound, HttpStatusCode.NotFound), (ann.Browser.Status, added.Browser.Status));
 
         var form = (IHtmlFormElement)(await Admin.GoAsync(Page)).QuerySelector($"#map-{group}")!;
         form.SetAttribute("action", form.QuerySelector("[formaction]")!.GetAttribute("formaction"));

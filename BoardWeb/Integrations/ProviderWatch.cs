@@ -28,6 +28,9 @@ public sealed class ProviderWatch(
     /// <summary>Short against the shortest notice, which is six hours. Each run reads all accounts.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
+    /// <summary>The time that people get to sign in when a provider is back.</summary>
+    private static readonly TimeSpan AfterOutage = TimeSpan.FromDays(1);
+
     /// <summary>When each provider last failed to answer.</summary>
     private readonly Dictionary<string, DateTimeOffset> _downAt = [];
 
@@ -42,7 +45,7 @@ public sealed class ProviderWatch(
         if (Rules is { IsOn: false, Mappings: [] } || !sender.IsThisNode)
             return;
         var due = (await checks.AllAsync(cancel)).FindAll(check => StepOf(check) != CheckStep.None);
-        if (due.Exists(check => StepOf(check) == CheckStep.SuspendUnlessDown))
+        if (due.Exists(check => StepOf(check) is CheckStep.Wait or CheckStep.SuspendUnlessDown))
             await ProbeAsync(cancel);
         foreach (var listed in due.Where(check => StepOf(check) != CheckStep.Wait))
         {
@@ -70,10 +73,9 @@ public sealed class ProviderWatch(
                 _downAt[rule.Provider] = time.GetUtcNow();
     }
 
-    /// <summary>After an outage, people get the time of a notice to sign in.</summary>
     private bool WasDown(ProviderCheck check) =>
         _downAt.Any(down =>
-            down.Value > time.GetUtcNow() - Rules.Notice
+            down.Value > time.GetUtcNow() - AfterOutage
             && (check.GroupsOf.Length == 0 ? Rules.RequiredOf(down.Key) is not null : down.Key == check.GroupsOf)
         );
 

@@ -19,13 +19,13 @@ public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople peop
             ? (await OfAsync([person], cancel)).Find(found => found.GroupsOf == check.GroupsOf)
             : null;
 
-    /// <summary>The rows that end the access. Somebody who is added to a group by hand afterwards stays in it.</summary>
+    /// <summary>The rows that end the access. Somebody who is added to a group again gets a new warning.</summary>
     public Write EndOf(ProviderCheck check)
     {
         if (check.GroupsOf.Length == 0)
             return new(next => [ProviderSignIns.Suspension(next(), check.Account, isSuspended: true)]);
         var left = GroupsOf(check).ToList();
-        return new(next => [.. left.SelectMany(change => change.Rows(next)), (check with { ConfirmedAt = 0 }).ToRow(next())])
+        return new(next => [.. left.SelectMany(change => change.Rows(next)), (check with { EndsAt = 0 }).ToRow(next())])
         {
             After = GroupChange.After(left),
         };
@@ -40,11 +40,15 @@ public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople peop
 
     private async Task<List<ProviderCheck>> OfAsync(List<ProviderPerson> all, CancellationToken cancel)
     {
-        var ofBoard = all.Where(person => person.HasAccess || !Rules.IsOn).ToDictionary(person => person.Id, person => person.Check);
+        var ofBoard = all.Where(person => person.HasAccess || !(Rules.IsOn || person.IsProgram))
+            .ToDictionary(person => person.Id, person => person.Check);
         List<ProviderCheck> open = Rules.IsOn ? [.. ofBoard.Values] : [];
+        var providers = Rules.Mappings.Select(mapping => mapping.Rule.Provider).ToHashSet();
         foreach (var account in Rules.Mappings.Count == 0 ? [] : ofBoard.Keys.Chunk(ProviderPeople.ReadAtOnce))
         {
-            var found = await rows.ReadAsync<ProviderCheck>(ProviderCheck.Order, new { account }, cancel, new("x.confirmed_at > 0"));
+            var stored = await rows.ReadAsync<ProviderCheck>(ProviderCheck.Order, new { account }, cancel);
+            var unconfirmed = account.SelectMany(_ => providers, (id, provider) => new ProviderCheck(id, GroupsOf: provider));
+            var found = stored.UnionBy(unconfirmed, check => (check.Account, check.GroupsOf));
             // If the same provider keeps the person on the board, one warning is enough, and the suspension closes the groups too.
             open.AddRange(found.Where(c => GroupsOf(c).Any() && Rules.RequiredOf(c.GroupsOf)?.Key != ofBoard[c.Account].RuleKey));
         }
