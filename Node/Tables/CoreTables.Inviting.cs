@@ -15,7 +15,7 @@ public static partial class CoreTables
         Needs = (Right.InviteByMail, null),
         Place = Place.Internal,
         Export = null,
-        Erasure = [Erasure.Wherever(Erasure.Account, ErasureSql.IsMailToClosedAccount)],
+        Erasure = [Erasure.Wherever(Erasure.Account, ErasureSql.IsMailToClosedAccount) with { Needs = RestrictionKind.Traces }],
         Move = Move.Stays,
         Followed = [],
         Grants = Table.Never,
