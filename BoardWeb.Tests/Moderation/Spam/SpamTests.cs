@@ -78,6 +78,30 @@ public sealed class SpamTests(SpamBoard board)
     }
 
     [Fact]
+    public async Task Everybody_can_fill_in_the_template_of_a_channel()
+    {
+        var channel = await Api.ChannelAsync("everybody");
+        await Api.CallAsync($"PUT channels/{channel}/template", new { body = $"## {_text}" });
+        for (var i = 0; i < 4; i++)
+        {
+            var (_, post) = await Api.TopicAsync(channel, $"## {_text}\n\n{Words.Noise(3)}", (await board.PersonAsync()).Token);
+            Assert.True(await board.IsPublicAsync(post));
+        }
+    }
+
+    [Fact]
+    public async Task Editing_a_shared_post_does_not_make_a_link_trusted()
+    {
+        var list = $"{Words.Noise(12)} https://{Words.Noise(1)}.example/";
+        var (topic, post) = await Api.TopicAsync("general", list);
+        await Api.CallAsync($"PUT posts/{post}/shared");
+        var edited = $"{list}\n\n{_text}";
+        await Api.CallAsync($"PUT posts/{post}", new { body = edited }, (await board.PersonAsync()).Token);
+        await Api.CallAsync($"PUT posts/{post}", new { body = $"{edited} https://more.example/" }, (await board.PersonAsync()).Token);
+        Assert.False(await board.IsPublicAsync(await PostAsync(topic)));
+    }
+
+    [Fact]
     public async Task Private_texts_hold_nothing_and_invited_people_and_programs_are_exempt()
     {
         var (topic, ann, admin) = (await board.TopicAsync(), await board.PersonAsync(), await board.PersonAsync(role: Roles.Administrator));
@@ -88,7 +112,7 @@ public sealed class SpamTests(SpamBoard board)
         var invited = await board.PersonAsync(invitation: await InvitationTests.InviteAsync(admin.Browser));
         var program = ann with
         {
-            Token = (string)(await Api.CallAsync("POST accounts", new { name = $"B{PageTests.Unique()}" }))["token"]!,
+            Token = (string)(await Api.CallAsync("POST tokens", new { account = $"B{PageTests.Unique()}", label = "bot" }))["token"]!,
         };
         Assert.True(await board.IsPublicAsync(await board.ReplyAsync(invited, topic, _text)));
         Assert.True(await board.IsPublicAsync(await board.ReplyAsync(program, topic, _text)));

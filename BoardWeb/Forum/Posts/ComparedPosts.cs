@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 
@@ -17,7 +18,14 @@ internal sealed record ComparedPost(
     bool IsDeleted,
     bool IsRemoved,
     bool HasClosedAuthor
-);
+)
+{
+    /// <summary>Its text is not the one that was reviewed.</summary>
+    public bool IsEditedSinceReview { get; init; }
+
+    /// <summary>The latest edit and the first text, if somebody has contributed it to a shared post.</summary>
+    public (Guid Id, Guid By, string Original)? Contribution { get; init; }
+}
 
 /// <summary>Reads the latest posts of all places, whoever may see them.</summary>
 internal static class ComparedPosts
@@ -56,7 +64,11 @@ internal static class ComparedPosts
                 IsDeleted: state.Deleted is not null,
                 IsRemoved: !row.IsSpared,
                 HasClosedAuthor: !row.IsOpen
-            );
+            )
+            {
+                IsEditedSinceReview = RowOrder.IsAfter(state.Edit?.Id ?? Guid.Empty, reviews[subject].LastOrDefault()?.Id ?? Guid.Empty),
+                Contribution = state.Edit is { } edit && CoauthorMark.IsContribution(edit.Id) ? (edit.Id, edit.ById, row.Body) : null,
+            };
         }
         return found;
     }

@@ -6,7 +6,6 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
-using Connect.Node.Settings;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation.Spam;
@@ -18,7 +17,7 @@ public sealed class RecentSamples(
     TopicDirectory directory,
     Newcomers newcomers,
     Versions versions,
-    NodeSettings node,
+    Prints prints,
     TimeProvider time
 )
 {
@@ -32,15 +31,11 @@ public sealed class RecentSamples(
     /// <summary>A member who is named nowhere.</summary>
     internal static readonly Viewer AnyMember = Viewer.Guest with { IsMember = true };
 
-    private readonly Cache<(Guid Id, Guid Topic, Guid Author), Sample?> _known = new(2 * MaxPosts, versions, (post, _) =>
-        versions.OfAny([post.Id, post.Topic, post.Author], CoreTables.Decision, CoreTables.PostRevision)
-    );
+    private static readonly Table[] Changing = [CoreTables.Decision, CoreTables.PostRevision, .. CoreTables.All.Where(t => t.IsPartOfPost)];
 
-    public TextPrint PrintOf(string? title, string body) =>
-        TextPrint.Of(
-            $"{title}\n{body}",
-            Uri.TryCreate(node.Web.PublicUrl is [_, ..] own ? own : node.Web.Url, UriKind.Absolute, out var url) ? url.Host : ""
-        );
+    private readonly Cache<(Guid Id, Guid Topic, Guid Author), Sample?> _known = new(2 * MaxPosts, versions, (post, _) =>
+        versions.OfAny([post.Id, post.Topic, post.Author], Changing)
+    );
 
     /// <summary>Oldest first.</summary>
     public async Task<List<Sample>> ReadAsync(CancellationToken cancel)
@@ -67,8 +62,8 @@ public sealed class RecentSamples(
         {
             { Length: > 0 } value when !Approval.IsOfReview(value) => null,
             _ when post.IsDeleted || post.IsRemoved || isHidden || post.Review == Approval.Rejected => isOfNewcomer ? Trust.Gone : null,
-            null => isOfNewcomer ? Trust.Newcomer : Trust.Member,
-            Approval.Approved => Trust.Approved,
+            Approval.Approved when !post.IsEditedSinceReview => Trust.Approved,
+            null or Approval.Approved => isOfNewcomer ? Trust.Newcomer : Trust.Member,
             _ => isOfNewcomer ? Trust.Held : null,
         };
 
@@ -77,23 +72,34 @@ public sealed class RecentSamples(
         var posts = await database.ReadAsync(c => ComparedPosts.Read(c, decisions, [.. wanted.Select(post => post.Id)]));
         await newcomers.PrepareAsync(wanted.Select(post => post.Author).Distinct(), CancellationToken.None);
         var samples = wanted.ToDictionary(key => key, _ => (Sample?)null);
-        foreach (var key in wanted.Where(key => posts.ContainsKey(key.Id)))
+        var details = await prints.DetailsOfAsync(posts.Keys, CancellationToken.None);
+        foreach (var channel in wanted.Where(key => posts.ContainsKey(key.Id)).GroupBy(key => directory.Known.ChannelOf(key.Topic)))
         {
-            var (post, topic) = (posts[key.Id], directory.Known.ShownEntryOf(Viewer.Staff, key.Topic));
-            var signUp = await newcomers.FindAsync(key.Author, key.Id, CancellationToken.None);
-            // Closing an account erases its sign-up, which must not make its posts trusted.
-            if (TrustOf(post, signUp is not null || post.HasClosedAuthor, topic?.Hidden != false) is not { } trust)
-                continue;
-            if (trust == Trust.Member && !await newcomers.VouchesAsync(key.Author, CancellationToken.None))
-                continue;
-            var print = PrintOf(post.OpensTopic ? topic?.Title : null, post.Body);
-            samples[key] = new(key.Id, key.Topic, key.Author, signUp?.Network ?? 0, print, trust)
-            {
-                IsSecret =
-                    trust != Trust.Approved
-                    && post.FirstReview is not (null or Approval.OfRepeatedText or Approval.OfRepeatedLink or Approval.OfReports),
-            };
+            var printOf = await prints.InAsync(channel.Key, CancellationToken.None);
+            foreach (var key in channel)
+                samples[key] = await SampleAsync(key, posts[key.Id], details.GetValueOrDefault(key.Id), printOf);
         }
         return samples;
+    }
+
+    private async Task<Sample?> SampleAsync((Guid Id, Guid Topic, Guid Author) key, ComparedPost post, string? details, Func<string, TextPrint> printOf)
+    {
+        var (topic, cancel) = (directory.Known.ShownEntryOf(Viewer.Staff, key.Topic), CancellationToken.None);
+        var signUp = await newcomers.FindAsync(key.Author, key.Id, cancel);
+        // Closing an account erases its sign-up, which must not make its posts trusted.
+        if (TrustOf(post, signUp is not null || post.HasClosedAuthor, topic?.Hidden != false) is not { } trust)
+            return null;
+        // It has the id of the edit, so that no wave lists the post and bans its author.
+        if (post.Contribution is var (edit, by, original) && by != key.Author && await newcomers.FindAsync(by, edit, cancel) is { } editor)
+            return new(edit, key.Topic, by, editor.Network, printOf(post.Body).Whole.Without(printOf(original).Whole));
+        if (trust == Trust.Member && !await newcomers.VouchesAsync(key.Author, cancel))
+            return null;
+        var print = printOf($"{(post.OpensTopic ? topic?.Title : null)}\n{details}\n{post.Body}");
+        return new(key.Id, key.Topic, key.Author, signUp?.Network ?? 0, print, trust)
+        {
+            IsSecret =
+                post.Review != Approval.Approved
+                && post.FirstReview is not (null or Approval.OfRepeatedText or Approval.OfRepeatedLink or Approval.OfReports),
+        };
     }
 }

@@ -42,11 +42,19 @@ public sealed class Repetition
     /// <summary>Texts are not alike if more than this part of their shared words is usual on the board, as in error messages.</summary>
     private const double MaxUsual = 0.6;
 
+    /// <summary>A discussion is looked for in so many posts of a topic, and for so many uses of a lead.</summary>
+    private const int MaxOfTopic = 40;
+
     /// <summary>A usual word is in at least so many posts.</summary>
     private const int MinUsual = 2;
 
     private readonly Sample _sample;
     private readonly TextPrint _print;
+
+    /// <summary>Its leads that are not at home on the board.</summary>
+    private readonly Marks _strange;
+
+    private readonly ILookup<Guid, Sample> _topics;
 
     /// <summary>What it cites does not come from its topic, so it counts.</summary>
     private readonly bool _isWhole;
@@ -57,17 +65,21 @@ public sealed class Repetition
         _sample = sample;
         _isWhole =
             sample.Print.Cited is { } cited
-            && !recent.Any(other => (other.Topic == sample.Topic || cited.Leads.Count == 0) && Quotes(cited, other));
-        _print = Unvouched(_isWhole ? sample.Print.Whole : sample.Print, recent);
+            && !recent.Any(other => (other.Topic == sample.Topic || cited.Leads.Count == 0) && other.Trust != Trust.Gone && Quotes(cited, other.Print) && (other.Trust != Trust.Held || sample.Print.Words.Count > 0));
+        _print = Unvouched(_isWhole ? sample.Print.Whole : WithOwnCitedLeads(sample, recent), recent);
         var isInClass = sample.Network != 0 && recent.Where(IsNeighbour).DistinctBy(other => other.Author).Count() < MaxClass;
-        var strange = _print.Leads.Where(lead => !IsOfRegular(lead, recent));
+        _topics = recent.Where(post => post.Trust != Trust.Gone).ToLookup(post => post.Topic);
+        _strange = _print.Leads.Where(lead => !IsOfRegular(lead, recent) && !IsDiscussed(lead, recent));
+        var isInDiscussion = IsInDiscussion(sample);
         var related = recent
-            .Select(other => (Other: other, Shared: SharedWith(other), HasLead: strange.SharedWith(PrintOf(other).Leads) > 0))
+            .Select(other => (Other: other, Shared: SharedWith(other), HasLead: _strange.SharedWith(other.Print.Whole.Leads) > 0))
             .ToLookup(each => each.Shared is not null || each.HasLead);
         var usual = new Lazy<Marks>(() => UsualIn([.. related[false].Select(each => each.Other)]));
         foreach (var (other, shared, hasLead) in related[true].Where(each => !each.Other.IsTrusted))
         {
             var isAlike = shared is not null && (hasLead || shared.SharedWith(usual.Value) <= MaxUsual * shared.Count);
+            if (isInDiscussion && !hasLead && !HasSamePitch(other) && Share(sample.Print.Words, other.Print.Words, 4) < 0.5)
+                continue;
             var isOwn = other.Author == sample.Author;
             // People repeat their signature, and write on about their subject.
             if (isOwn && !sample.Print.IsSame(other.Print) && !(IsShort(other) && Share(sample.Print.Words, other.Print.Words, 2) >= 0.3))
@@ -104,9 +116,16 @@ public sealed class Repetition
 
     private static bool IsShort(Sample post) => post.Print is { Words.Count: <= 50, Leads.Count: > 0 };
 
-    private static bool Quotes(TextPrint cited, Sample source) =>
-        source.Trust is not (Trust.Held or Trust.Gone)
-        && cited.Pairs.SharedWith(source.Print.Pairs) >= Math.Max(2, 0.4 * Math.Min(cited.Pairs.Count, source.Print.Pairs.Count));
+    private static bool Quotes(TextPrint cited, TextPrint source) =>
+        cited.Pairs.SharedWith(source.Pairs) >= Math.Clamp(0.4 * Math.Min(cited.Pairs.Count, source.Pairs.Count), 2, 8);
+
+    /// <summary>A reply that quotes its topic can still bring a link in its signature.</summary>
+    private static TextPrint WithOwnCitedLeads(Sample reply, IReadOnlyList<Sample> recent)
+    {
+        var own = reply.Print;
+        var brought = own.Whole.Leads.Where(lead => !recent.Any(post => post.Topic == reply.Topic && post.Print.Leads.Has(lead)));
+        return new(own.Words, own.Pairs, own.Leads.With(brought), own.Pitch);
+    }
 
     /// <summary>The print without what a moderator has approved, and what members brought up.</summary>
     private static TextPrint Unvouched(TextPrint print, IReadOnlyList<Sample> recent)
@@ -146,6 +165,29 @@ public sealed class Repetition
         return uses[Trust.Gone].Count() < published.Count && AuthorsOf(theirs, RegularPosts).Any();
     }
 
+    /// <summary>A quarter of the posts with this lead are parts of discussions. Advertisements stand alone.</summary>
+    private bool IsDiscussed(int lead, IReadOnlyList<Sample> recent)
+    {
+        var uses = recent.Where(post => post.Print.Whole.Leads.Has(lead)).TakeLast(MaxOfTopic).Append(_sample).ToList();
+        return 4 * uses.Count(post => post.Trust != Trust.Gone && IsInDiscussion(post)) >= uses.Count;
+    }
+
+    /// <summary>It answers somebody in its topic or gets an answer, or a post without leads says the same thing in other words.</summary>
+    private bool IsInDiscussion(Sample post) =>
+        _topics[post.Topic].TakeLast(MaxOfTopic).Any(other =>
+            other.Author != post.Author
+            && (Answers(post.Print, other.Print) || Answers(other.Print, post.Print)
+                || (other is { Trust: not Trust.Held, Print.Leads.Count: 0 } && Share(post.Print.Words, other.Print.Words, 3) is > 0 and < 0.3))
+        );
+
+    /// <summary>It quotes the other text, and takes up some of its words.</summary>
+    private static bool Answers(TextPrint reply, TextPrint source) =>
+        reply.Cited is { } cited && Quotes(cited, source) && Share(reply.Words, source.Words, reply.Leads.Count > 0 ? 3 : 1) is > 0 and < 0.4;
+
+    /// <summary>This counts also with a known link, and within a discussion.</summary>
+    private bool HasSamePitch(Sample other) =>
+        _print.Leads.Count > 0 && Share(_sample.Print.Pitch, other.Print.Pitch, 4) >= 0.45 && _print.Pitch.SharedWith(other.Print.Pitch) >= 4;
+
     /// <summary>The newcomers who have published at least so many of these posts, not counting short ones.</summary>
     private static IEnumerable<Guid> AuthorsOf(IEnumerable<Sample> posts, int least) =>
         posts
@@ -174,12 +216,12 @@ public sealed class Repetition
     {
         var theirs = PrintOf(other);
         var (factor, fewest) = other.Trust is Trust.Held or Trust.Gone ? (0.75, 1) : (1, 2);
-        var bothLead = _print.Leads.Count > 0 && theirs.Leads.Count > 0;
+        var bothLead = _strange.Count > 0 && theirs.Leads.Count > 0;
         var isVariation = bothLead
             ? Share(_print.Words, theirs.Words, 3) >= 0.26 * factor || Share(_print.Words, theirs.Words, fewest) >= 0.7 * factor
             : Share(_print.Words, theirs.Words, 4) >= 0.4 * factor || Share(_print.Words, theirs.Words, fewest + 2) >= 0.7;
         if (isVariation || IsCopy(_print, theirs))
             return _print.Words.Where(theirs.Words.Has);
-        return bothLead && Share(_print.Pitch, theirs.Pitch, 3) >= 0.3 * factor ? _print.Pitch.Where(theirs.Pitch.Has) : null;
+        return (bothLead && Share(_print.Pitch, theirs.Pitch, 3) >= 0.3 * factor) || HasSamePitch(other) ? _print.Pitch.Where(theirs.Pitch.Has) : null;
     }
 }

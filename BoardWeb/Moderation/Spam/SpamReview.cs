@@ -19,6 +19,7 @@ public sealed class SpamReview(
     BoardSettingsReader settings,
     Newcomers newcomers,
     RecentSamples samples,
+    Prints prints,
     BlockList blocks,
     SpamCheckers checkers,
     TopicDirectory directory,
@@ -53,10 +54,13 @@ public sealed class SpamReview(
             return null;
         if (blocks.Has(ActorScope.Current.Address))
             return Refusal.OfBody(T["Spam.EditRefused"]);
-        var (old, known) = (sample with { Print = samples.PrintOf(null, before) }, await KnownAsync(cancel));
+        var (old, known) = (sample with { Print = await PrintAsync(place, before, cancel) }, await KnownAsync(cancel));
         var addsLead = sample.Print.Whole.Leads.Without(old.Print.Whole.Leads).Count > 0;
-        // Somebody whose post others have copied can still correct it.
-        if ((addsLead || !new Repetition(old, known).IsSuspect) && Compare(sample, known) is not null)
+        // Only what is new counts in a shared post, and in one that others have copied.
+        var earlier = new Repetition(old, known);
+        if (earlier.Matches.Exists(match => match.IsCopy && match.Other.Author != sample.Author) || earlier.IsSuspect)
+            sample = sample with { Print = sample.Print.Whole.Without(old.Print.Whole) };
+        if (Compare(sample, known) is not null)
             return Refusal.OfBody(T["Spam.EditRepeats"]);
         return await AskAsync(place, body, cancel) switch
         {
@@ -77,8 +81,11 @@ public sealed class SpamReview(
             || !await IsOpenAsync(place, RecentSamples.AnyMember, cancel)
         )
             return null;
-        return new(Guid.Empty, place.Topic ?? Guid.NewGuid(), author, signUp.Network, samples.PrintOf(title, body));
+        return new(Guid.Empty, place.Topic ?? Guid.NewGuid(), author, signUp.Network, await PrintAsync(place, $"{title}\n\n{body}", cancel));
     }
+
+    private async Task<TextPrint> PrintAsync(TextPlace place, string text, CancellationToken cancel) =>
+        (await prints.InAsync(place.Channel ?? directory.Known.ChannelOf(place.Topic!.Value), cancel))(text);
 
     private async Task<List<Sample>> KnownAsync(CancellationToken cancel) =>
         settings.Current.Spam.HasRules ? (await samples.ReadAsync(cancel)).FindAll(sample => !sample.IsSecret) : [];

@@ -96,6 +96,6 @@ public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Ma
     private static partial Regex UnmarkedQuote();
 
     /// <summary>A line that a mailing list adds to each email.</summary>
-    [GeneratedRegex(@"subscribe|mailing list|listinfo|posting.guide|groups\.google\.com/d/|scrubbed|/attachments/")]
+    [GeneratedRegex(@"unsubscribe|subscribed to|mailing list|listinfo|posting.guide|groups\.google\.com/d/|scrubbed|/attachments/")]
     private static partial Regex OfList();
 }

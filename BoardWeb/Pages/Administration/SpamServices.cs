@@ -17,6 +17,7 @@ internal static class SpamServices
             .AddSingleton<SignUpScreening>()
             .AddSingleton<ISignUpPart, ScreenedSignUp>()
             .AddSingleton<Newcomers>()
+            .AddSingleton<Prints>()
             .AddSingleton<RecentSamples>()
             .AddSingleton<SpamReview>()
             .AddSingleton<ReportHolds>()
