@@ -13,7 +13,7 @@ public sealed class RepetitionTests(ITestOutputHelper output)
 
     public static TheoryData<string> Tricks => [.. Advertisements.Tricks];
 
-    [Theory, MemberData(nameof(Tricks))]
+    [Theory, MemberData(nameof(Tricks)), Trait("Run", "all")]
     public void At_most_five_of_200_variations_pass_and_all_are_one_wave(string trick) =>
         Assert.All(Advertisements.Templates.Keys, template =>
         {

@@ -7,7 +7,13 @@ using Connect.Node.Settings;
 namespace Connect.BoardWeb.Moderation.Spam;
 
 /// <summary>Makes the prints of texts on this board.</summary>
-public sealed class Prints(ChannelReader channels, ITopicTemplates templates, PostReader posts, IEnumerable<IReportedPart> parts, NodeSettings node)
+public sealed class Prints(
+    ChannelReader channels,
+    ITopicTemplates templates,
+    PostReader posts,
+    IEnumerable<IReportedPart> parts,
+    NodeSettings node
+)
 {
     /// <summary>Shorter lines of a template could be parts of words. In characters.</summary>
     private const int MinLine = 6;
@@ -16,7 +22,11 @@ public sealed class Prints(ChannelReader channels, ITopicTemplates templates, Po
     public async Task<Func<string, TextPrint>> InAsync(Guid channel, CancellationToken cancel)
     {
         var template = await channels.FindAsync(channel, Viewer.Staff, cancel) is { } view ? await templates.OfAsync(view, cancel) : null;
-        var lines = (template ?? "").Split('\n').Select(line => line.Trim().Trim('#', '*', '-', '_', '[', ']', ' ')).Where(line => line.Length >= MinLine).ToList();
+        var lines = (template ?? "")
+            .Split('\n')
+            .Select(line => line.Trim().Trim('#', '*', '-', '_', '[', ']', ' '))
+            .Where(line => line.Length >= MinLine)
+            .ToList();
         var host = Uri.TryCreate(node.Web.PublicUrl is [_, ..] own ? own : node.Web.Url, UriKind.Absolute, out var url) ? url.Host : "";
         return text => TextPrint.Of(lines.Aggregate(text, (rest, line) => rest.Replace(line, " ", StringComparison.Ordinal)), host);
     }

@@ -82,7 +82,12 @@ public sealed class RecentSamples(
         return samples;
     }
 
-    private async Task<Sample?> SampleAsync((Guid Id, Guid Topic, Guid Author) key, ComparedPost post, string? details, Func<string, TextPrint> printOf)
+    private async Task<Sample?> SampleAsync(
+        (Guid Id, Guid Topic, Guid Author) key,
+        ComparedPost post,
+        string? details,
+        Func<string, TextPrint> printOf
+    )
     {
         var (topic, cancel) = (directory.Known.ShownEntryOf(Viewer.Staff, key.Topic), CancellationToken.None);
         var signUp = await newcomers.FindAsync(key.Author, key.Id, cancel);

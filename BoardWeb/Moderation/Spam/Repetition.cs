@@ -65,7 +65,12 @@ public sealed class Repetition
         _sample = sample;
         _isWhole =
             sample.Print.Cited is { } cited
-            && !recent.Any(other => (other.Topic == sample.Topic || cited.Leads.Count == 0) && other.Trust != Trust.Gone && Quotes(cited, other.Print) && (other.Trust != Trust.Held || sample.Print.Words.Count > 0));
+            && !recent.Any(other =>
+                (other.Topic == sample.Topic || cited.Leads.Count == 0)
+                && other.Trust != Trust.Gone
+                && Quotes(cited, other.Print)
+                && (other.Trust != Trust.Held || sample.Print.Words.Count > 0)
+            );
         _print = Unvouched(_isWhole ? sample.Print.Whole : WithOwnCitedLeads(sample, recent), recent);
         var isInClass = sample.Network != 0 && recent.Where(IsNeighbour).DistinctBy(other => other.Author).Count() < MaxClass;
         _topics = recent.Where(post => post.Trust != Trust.Gone).ToLookup(post => post.Topic);
@@ -174,19 +179,31 @@ public sealed class Repetition
 
     /// <summary>It answers somebody in its topic or gets an answer, or a post without leads says the same thing in other words.</summary>
     private bool IsInDiscussion(Sample post) =>
-        _topics[post.Topic].TakeLast(MaxOfTopic).Any(other =>
-            other.Author != post.Author
-            && (Answers(post.Print, other.Print) || Answers(other.Print, post.Print)
-                || (other is { Trust: not Trust.Held, Print.Leads.Count: 0 } && Share(post.Print.Words, other.Print.Words, 3) is > 0 and < 0.3))
-        );
+        _topics[post.Topic]
+            .TakeLast(MaxOfTopic)
+            .Any(other =>
+                other.Author != post.Author
+                && (
+                    Answers(post.Print, other.Print)
+                    || Answers(other.Print, post.Print)
+                    || (
+                        other is { Trust: not Trust.Held, Print.Leads.Count: 0 }
+                        && Share(post.Print.Words, other.Print.Words, 3) is > 0 and < 0.3
+                    )
+                )
+            );
 
     /// <summary>It quotes the other text, and takes up some of its words.</summary>
     private static bool Answers(TextPrint reply, TextPrint source) =>
-        reply.Cited is { } cited && Quotes(cited, source) && Share(reply.Words, source.Words, reply.Leads.Count > 0 ? 3 : 1) is > 0 and < 0.4;
+        reply.Cited is { } cited
+        && Quotes(cited, source)
+        && Share(reply.Words, source.Words, reply.Leads.Count > 0 ? 3 : 1) is > 0 and < 0.4;
 
     /// <summary>This counts also with a known link, and within a discussion.</summary>
     private bool HasSamePitch(Sample other) =>
-        _print.Leads.Count > 0 && Share(_sample.Print.Pitch, other.Print.Pitch, 4) >= 0.45 && _print.Pitch.SharedWith(other.Print.Pitch) >= 4;
+        _print.Leads.Count > 0
+        && Share(_sample.Print.Pitch, other.Print.Pitch, 4) >= 0.45
+        && _print.Pitch.SharedWith(other.Print.Pitch) >= 4;
 
     /// <summary>The newcomers who have published at least so many of these posts, not counting short ones.</summary>
     private static IEnumerable<Guid> AuthorsOf(IEnumerable<Sample> posts, int least) =>
@@ -222,6 +239,8 @@ public sealed class Repetition
             : Share(_print.Words, theirs.Words, 4) >= 0.4 * factor || Share(_print.Words, theirs.Words, fewest + 2) >= 0.7;
         if (isVariation || IsCopy(_print, theirs))
             return _print.Words.Where(theirs.Words.Has);
-        return (bothLead && Share(_print.Pitch, theirs.Pitch, 3) >= 0.3 * factor) || HasSamePitch(other) ? _print.Pitch.Where(theirs.Pitch.Has) : null;
+        return (bothLead && Share(_print.Pitch, theirs.Pitch, 3) >= 0.3 * factor) || HasSamePitch(other)
+            ? _print.Pitch.Where(theirs.Pitch.Has)
+            : null;
     }
 }

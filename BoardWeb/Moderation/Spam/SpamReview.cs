@@ -81,7 +81,13 @@ public sealed class SpamReview(
             || !await IsOpenAsync(place, RecentSamples.AnyMember, cancel)
         )
             return null;
-        return new(Guid.Empty, place.Topic ?? Guid.NewGuid(), author, signUp.Network, await PrintAsync(place, $"{title}\n\n{body}", cancel));
+        return new(
+            Guid.Empty,
+            place.Topic ?? Guid.NewGuid(),
+            author,
+            signUp.Network,
+            await PrintAsync(place, $"{title}\n\n{body}", cancel)
+        );
     }
 
     private async Task<TextPrint> PrintAsync(TextPlace place, string text, CancellationToken cancel) =>

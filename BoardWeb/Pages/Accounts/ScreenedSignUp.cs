@@ -6,7 +6,8 @@ using Connect.BoardWeb.Data.Writes;
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>Applies the blocks and the checker to people for whom neither an invitation nor a required provider speaks.</summary>
-internal sealed class ScreenedSignUp(SignUpRules rules, BlockList blocks, SignUpScreening screening, BoardSettingsReader settings) : ISignUpPart
+internal sealed class ScreenedSignUp(SignUpRules rules, BlockList blocks, SignUpScreening screening, BoardSettingsReader settings)
+    : ISignUpPart
 {
     public async Task<Func<Func<Guid>, Guid, IEnumerable<NewRow>>> PlanAsync(EntryPage page, string? invitation, CancellationToken cancel)
     {
