@@ -43,8 +43,8 @@ public sealed class EveryTableTests : IDisposable
         var (open, confidential) = (await WriteAsync(Declared.Select(ann.Of)), await WriteAsync(Declared.Select(bob.Of)));
 
         // People get their own rows and no others. Administrators, and their tokens for a person, get nothing private.
-        AssertHas(await ExportAsync(ann.Owner), open.Where(IsExported));
-        AssertHas(await ExportAsync(bob.Owner), confidential.Where(IsExported));
+        AssertHas(await ExportAsync(ann.Owner), open.Where(IsOwn));
+        AssertHas(await ExportAsync(bob.Owner), confidential.Where(IsOwn));
         var outside = confidential.Where(r => IsShared(r) && !IsAboutTopic(r.Table)).ToList();
         AssertHas(await ExportAsync(null), open.Where(IsShared).Concat(outside));
         AssertHas(await ExportAsync(bob.Owner, onlyShared: true), outside);
@@ -54,7 +54,7 @@ public sealed class EveryTableTests : IDisposable
         await RepairAsync(content, original);
         Assert.Equal(original.Select(r => r.Values), (await ReadAsync(content)).Select(r => r.Values));
 
-        await ImportRestoresAsync(bob, confidential.FindAll(IsExported));
+        await ImportRestoresAsync(bob, confidential.FindAll(IsOwn));
         await ErasureLastsAsync(ann, content, confidential.FindAll(r => r.Table.Erasure.Any(e => e.Needs is null)));
         await ClosingLastsAsync(ann, open, confidential);
         await RowsMoveWithTheirPostAsync(admin);
@@ -71,6 +71,9 @@ public sealed class EveryTableTests : IDisposable
     private static string Name(NewRow row) => $"{row.Table} {row.Id}";
 
     private static bool IsExported(NewRow row) => row.Table.Export is not null;
+
+    /// <summary>Views belong to nobody, so only the export of the board has them.</summary>
+    private static bool IsOwn(NewRow row) => IsExported(row) && row.Table != CoreTables.ViewCount;
 
     private static bool IsShared(NewRow row) => IsExported(row) && row.Table.Place != Place.Owner;
 
