@@ -23,6 +23,10 @@ public sealed partial class BrowserTests
         await using var browser = page.Context;
         await using var other = guest.Context;
         var year = DateTime.UtcNow.Year + 1;
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        var (_, earlier) = await ada.TopicAsync("general", "Work day");
+        await ada.CallAsync($"PUT posts/{earlier}/event", new { startsAt = DateTimeOffset.UtcNow.AddDays(9) });
+        await ring.StepAsync();
         await SignUpAsync(page, "Ines");
         await VisitAsync(page, "/c/general/new");
         await page.GetByLabel("Title").FillAsync("Spring launch");
@@ -49,7 +53,6 @@ public sealed partial class BrowserTests
             await CheckAsync(page, $"event-{name}");
         }
 
-        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
         await ada.CallAsync(
             $"PUT accounts/{(await page.Locator("a.me").GetAttributeAsync("href"))![3..]}/role",
             new { role = "administrator" }

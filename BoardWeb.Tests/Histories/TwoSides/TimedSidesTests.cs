@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Tests.Histories.Model;
+using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
 
@@ -128,10 +129,30 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
 
         var lines = (await sides.A.TryAsync("GET export")).Body.Split('\n').Where(line => line.Contains(topic) || line.Contains(post));
         var content = new StringContent(string.Join('\n', lines), null, "application/jsonl");
+        var before = await RestrictionsAsync();
         await sides.B.Board.SendAsync(sides.Administrator, new(HttpMethod.Post, "/api/v1/import") { Content = content });
 
         foreach (var call in (string[])[$"GET posts/{post}/event", $"GET topics/{topic}/timers"])
             Assert.Equal($"{await sides.A.CallAsync(call)}", $"{await sides.B.CallAsync(call)}");
+        Assert.Equal(before + 1, await RestrictionsAsync());
+
+        async Task<int> RestrictionsAsync() =>
+            (await sides.B.Replica.AllAsync()).Count(row => row.Table == "restriction" && row["kind"].Contains("events"));
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task The_form_for_a_new_topic_offers_an_event_only_to_those_who_can_see_one()
+    {
+        await using var sides = await Sides.StartAsync(stage);
+        using var member = new PlainBrowser(sides.A.Board.Node.Url);
+        await member.SignUpAsync("Carla");
+        foreach (var (channel, isOffered) in new[] { (Sides.Staff, false), ("general", true) })
+        {
+            var made = await sides.A.CallAsync($"POST channels/{channel}/topics", new { title = "Launch", body = "All hands" });
+            await sides.A.CallAsync($"PUT posts/{made["postId"]}/event", new { startsAt = DateTimeOffset.UtcNow.AddDays(9) });
+            await sides.ExchangeAsync();
+            Assert.Equal(isOffered, (await member.GoAsync("/c/general/new")).QuerySelector("#new-event") is not null);
+        }
     }
 
     [Fact]

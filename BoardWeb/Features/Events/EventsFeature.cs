@@ -2,7 +2,6 @@ using System.Security.Claims;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations.Webhooks;
@@ -28,10 +27,7 @@ internal sealed class EventsFeature : Feature
         services.AddSingleton(EventNotices.Reminder).AddSingleton(EventNotices.Changed).AddSingleton(EventNotices.Cancelled);
         services.AddSingleton(HookOf("event.changed", CoreTables.TopicEvent, () => T["Events.HookChanged"]));
         services.AddSingleton(HookOf("event.answered", CoreTables.EventAnswer, () => T["Events.HookAnswered"]));
-        services.AddSingleton(p => new PagePart(PageSlot.NewTopic, "/Features/Events/_NewEvent.cshtml")
-        {
-            Applies = (_, _) => p.GetRequiredService<WriteBatcher>().AllHave(CoreTables.TopicEvent.Step),
-        });
+        services.AddSingleton(p => FieldsOf(p.GetRequiredService<EventDirectory>()));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Events/_EventLink.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Events/_EventFiles.cshtml") { Applies = HasEvent });
         services.AddSingleton(p => TabOf(p.GetRequiredService<EventDirectory>()));
@@ -48,6 +44,14 @@ internal sealed class EventsFeature : Feature
     private static bool HasEvent(object? model, ClaimsPrincipal user) =>
         model is TopicPage page
         && (page.Topic.Details.Items.Any(detail => detail is EventOfTopic) || page.Posts.Posts.Any(post => PostEvent.Of(post) is not null));
+
+    /// <summary>Not on a board without events, where the first one is added at its post.</summary>
+    private static PagePart FieldsOf(EventDirectory events) =>
+        new(PageSlot.NewTopic, "/Features/Events/_NewEvent.cshtml")
+        {
+            Applies = (model, user) =>
+                events.SeenBy(user, DateTimeOffset.MinValue).Any() || (model is IFormCollection form && EventForm.Of(form).IsFilledIn),
+        };
 
     private static PagePart TabOf(EventDirectory events) =>
         new(PageSlot.Tabs, "/Features/Events/_EventsTab.cshtml")

@@ -148,7 +148,8 @@ public sealed class BoardImport(
     private static DecisionKind? KindOf(NewRow row) => row.Table == CoreTables.Decision ? DecisionKinds.Of((string)row["property"]!) : null;
 
     /// <summary>What an earlier release would ignore in the row; null if nothing.</summary>
-    private static string? RestrictionOf(NewRow row) => KindOf(row)?.RestrictionOf((string)row["value"]!);
+    private static string? RestrictionOf(NewRow row) =>
+        row.Table == CoreTables.TopicEvent ? RestrictionKind.Events : KindOf(row)?.RestrictionOf((string)row["value"]!);
 
     /// <summary>Members without this schema step would show what the row hides.</summary>
     private static int StepOf(NewRow row) =>
