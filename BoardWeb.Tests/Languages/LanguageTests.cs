@@ -196,15 +196,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         );
         var held = await ring.TopicAsync("Regen", "Es regnet noch.");
         await ApprovalTests.HoldAsync(ring, new Uuid7(TimeProvider.System).Next(), held, Approval.OfNewMember, 4724);
-        var hook = (
-            await (await admin.PostAsJsonAsync("/api/v1/hooks", new { url = "https://receiver.example/", events = ReportEvents }))
-                .EnsureSuccessStatusCode()
-                .Content.ReadFromJsonAsync<JsonElement>()
-        )
-            .GetProperty("id")
-            .GetString();
-        (await admin.PatchAsJsonAsync($"/api/v1/hooks/{hook}", new { on = false })).EnsureSuccessStatusCode();
-        (await admin.PostAsync($"/api/v1/hooks/{hook}/test", null)).EnsureSuccessStatusCode();
+        var hook = await HookWithFailedDeliveryAsync(admin);
         await reader.GoAsync("/account/tokens");
         foreign.AddRange(
             Foreign(
@@ -524,6 +516,25 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         finally
         {
             (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = before;
+        }
+    }
+
+    /// <summary>Its receiver is the board itself, which has no such page.</summary>
+    private async Task<string?> HookWithFailedDeliveryAsync(HttpClient admin)
+    {
+        ring.A.Settings.Hooks.AllowLoopback = true;
+        try
+        {
+            var url = new Uri(admin.BaseAddress!, "/api/v1/nichts");
+            using var made = await admin.PostAsJsonAsync("/api/v1/hooks", new { url, events = ReportEvents });
+            var hook = (await made.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetString();
+            (await admin.PatchAsJsonAsync($"/api/v1/hooks/{hook}", new { on = false })).EnsureSuccessStatusCode();
+            (await admin.PostAsync($"/api/v1/hooks/{hook}/test", null)).EnsureSuccessStatusCode();
+            return hook;
+        }
+        finally
+        {
+            ring.A.Settings.Hooks.AllowLoopback = false;
         }
     }
 
