@@ -74,7 +74,8 @@ public static partial class CommandLine
             configuration.ProcessTerminationTimeout = RunVerb.StopTakes;
         try
         {
-            ComposeSettings.Apply(parse.CommandResult.Command.Name == RunVerb.Name ? configuration.Error : TextWriter.Null);
+            var usesPassphrase = parse.CommandResult.Command.Name is RunVerb.Name or "backup" or "restore";
+            ComposeSettings.Apply(usesPassphrase ? configuration.Error : TextWriter.Null);
             RingTargetOptions.UseForeground(parse);
             return await parse.InvokeAsync(configuration);
         }
