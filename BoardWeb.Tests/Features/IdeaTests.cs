@@ -106,7 +106,10 @@ public sealed class IdeaTests(MariaDbStage ring)
 
         await ada.CallAsync($"PATCH topics/{topic}/idea", new { status = "done" });
         Assert.Empty(await sam.ListAsync("assigned", "title"));
+        await ada.ReplyAsync(topic, "It has a new seal");
+        Assert.Empty(await sam.ListAsync("assigned", "title"));
         await sam.ReplyAsync(topic, "It still leaks");
+        await ada.ReplyAsync(topic, "Mine too");
         Assert.Equal(["Leak"], await sam.ListAsync("assigned", "title"));
         await ada.CallAsync($"PATCH topics/{topic}/idea", new { status = "done" });
         Assert.Empty(await sam.ListAsync($"channels/{slug}/ideas", "title"));

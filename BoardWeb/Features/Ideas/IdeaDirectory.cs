@@ -2,19 +2,28 @@ using System.Collections.Immutable;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Database;
 using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Ideas;
 
 /// <summary>The decisions about ideas in memory, so that a list can filter and sort all topics of a channel without a query.</summary>
-public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisions, ChangeFeed feed) : IProjection
+public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisions, ChangeFeed feed, TopicDirectory directory) : IProjection
 {
+    /// <summary>The number of topics in one query.</summary>
+    private const int AtOnce = 200;
+
     private static readonly string[] OfTopics = [IdeaKinds.Status, IdeaKinds.Assignee, TopicKinds.MergedInto];
 
     private volatile Dictionary<Guid, string> _kinds = [];
     private volatile State _state = State.Empty;
+
+    /// <summary>Who has written in a topic since it was finished.</summary>
+    private volatile HashSet<(Guid Topic, Guid Author)> _lateWriters = [];
 
     /// <summary>False if the board has no channel for ideas or support. Then nothing else is read.</summary>
     public bool IsUsed => _kinds.Count > 0;
@@ -24,16 +33,12 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
 
     public string StatusOf(Guid topic) => IdeaKinds.StatusIn(_state.Latest.GetValueOrDefault((topic, IdeaKinds.Status)).Value);
 
-    /// <summary>A finished request needs work again while its last post is a later one of its author.</summary>
+    /// <summary>A finished request needs work again if it has a later post of its author.</summary>
     public bool NeedsWork(TopicEntry? topic) =>
         topic is not null
         && (
             !Idea.IsFinished(StatusOf(topic.Id))
-            || (
-                KindOf(topic.Channel) == IdeaChannels.Support.Name
-                && topic.LatestAuthor == topic.Author
-                && topic.Latest > _state.Latest.GetValueOrDefault((topic.Id, IdeaKinds.Status)).Id
-            )
+            || (KindOf(topic.Channel) == IdeaChannels.Support.Name && _lateWriters.Contains((topic.Id, topic.Author)))
         );
 
     /// <summary>The stored account, which can have been merged or closed since.</summary>
@@ -58,11 +63,14 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
             await ResetAsync(cancel);
             feed.Versions.AddAll();
         }
+        if (IsUsed)
+            await ReadLateWritersAsync(directory.LastRead.Select(post => post.Topic), cancel);
         if (!IsUsed || OfTopics.SelectMany(property => decided[property]).Union(imported).ToList() is not [_, ..] topics)
             return;
 
         var (before, states) = (_state, await database.ReadAsync(c => decisions.Of(c, topics), cancel));
         _state = before.With(states.Values.SelectMany(state => state.All).Where(d => OfTopics.Contains(d.Property)));
+        await ReadLateWritersAsync(topics, cancel);
         foreach (var topic in topics)
         {
             Announce(topic, before); // an undone merge takes votes away
@@ -76,6 +84,7 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
         foreach (var property in kinds.Count > 0 ? OfTopics : [])
             state = state.With(await LatestAsync(property, cancel));
         _state = state;
+        await ReadLateWritersAsync(state.Latest.Keys.Select(key => key.Topic), cancel);
         _kinds = kinds;
     }
 
@@ -94,6 +103,24 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     {
         foreach (var each in Reachable(topic, from => state.IdIn(from, TopicKinds.MergedInto) is { } into ? [into] : []))
             feed.Versions.Add(CoreTables.Post, each);
+    }
+
+    private async Task ReadLateWritersAsync(IEnumerable<Guid> topics, CancellationToken cancel)
+    {
+        var (finished, live) = (topics.Where(topic => Idea.IsFinished(StatusOf(topic))).ToHashSet(), PostSql.Public);
+        if (finished.Count == 0)
+            return;
+        var writers = _lateWriters.Where(each => !finished.Contains(each.Topic)).ToHashSet();
+        foreach (var some in finished.Select(IsLateIn).Chunk(AtOnce))
+        {
+            var sql = $"SELECT DISTINCT p.topic_id, p.author_id FROM {live.From} WHERE ({string.Join(" OR ", some)}) AND {live.Condition}";
+            var rows = await database.ReadAsync(c => c.QueryOnce<(byte[] Topic, byte[] Author)>(sql), cancel);
+            writers.UnionWith(rows.Select(row => (Ids.Of(row.Topic), Ids.Of(row.Author))));
+        }
+        _lateWriters = writers;
+
+        string IsLateIn(Guid topic) =>
+            $"p.topic_id = 0x{topic:N} AND " + RowOrder.IsAfter("p.id", $"0x{_state.Latest[(topic, IdeaKinds.Status)].Id:N}");
     }
 
     private async Task<Dictionary<Guid, string>> KindsAsync(CancellationToken cancel) =>
