@@ -48,6 +48,8 @@ public sealed partial class BrowserTests
         await CheckAsync("template");
         await page.Locator("#channel").SelectOptionAsync("general");
         await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("");
+        await page.EvaluateAsync("import('/js/draft.js#0').then(() => 0)");
+        Assert.DoesNotContain(":topic-", await page.EvaluateAsync<string>("Object.keys(localStorage).join()"));
 
         var voter = (await ring.A.Service<AccountReader>().NamedAsync((await page.Locator(".me").TextContentAsync())!, default))[0];
         await ada.CallAsync($"PUT accounts/{voter.Id}/role", new { role = "administrator" });

@@ -64,10 +64,13 @@ export function keepDraft({ form, text, title, about, more, key, read, stored, f
     if (about[0]?.name === 'InReplyTo') answer(form, draft.about, draft.to);
   };
 
+  /** @param {Draft} draft Scripts fill its hidden fields, which begins no draft. */
+  const entered = draft => `${[...new URLSearchParams(draft.fields)].filter(([n]) => more.some(f => f.name === n && f.type !== 'hidden'))}`;
+
   const store = () => {
     const now = read();
     try {
-      const isBegun = now.title || now.body || now.fields !== first.fields;
+      const isBegun = now.title || now.body || entered(now) !== entered(first);
       isStored = false;
       if (!isBegun) return localStorage.removeItem(key);
       const [to, subject] = ['.answering b', '.subject b'].map(part => form.querySelector(part)?.textContent);
