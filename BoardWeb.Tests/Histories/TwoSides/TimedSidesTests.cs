@@ -155,8 +155,8 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         }
     }
 
-    [Fact]
-    public async Task A_cancellation_follows_a_post_that_the_other_side_has_moved()
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_cancellation_follows_a_post_that_the_other_side_has_moved(bool movesFirst)
     {
         var sides = await timed.OnAsync(stage);
         var @event = new { startsAt = In(900) };
@@ -171,9 +171,12 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         );
         await sides.ExchangeAsync();
         var other = await sides.A.TopicAsync();
-        await sides.A.MoveAsync((Guid)made["id"]!, other);
+        if (movesFirst)
+            await sides.A.MoveAsync((Guid)made["id"]!, other);
         await sides.B.CallAsync($"PUT posts/{made["postId"]}/event", new { @event.startsAt, cancelled = true });
         await RunAsync(sides.B, Reminders, hours: 1);
+        if (!movesFirst)
+            await sides.A.MoveAsync((Guid)made["id"]!, other);
 
         await sides.ExchangeAsync();
         await RunAsync(sides.B, Reminders);
