@@ -75,7 +75,7 @@ public sealed class IdeaWriter(
         var name = assignee?.Trim();
         var person = string.IsNullOrEmpty(name) ? null : await FindPersonAsync(name, cancel);
         if (person is null && !string.IsNullOrEmpty(name))
-            return Refusal.Invalid("assignee", T["SearchNoPerson", name]);
+            return Refusal.Invalid("assignee", T["Ideas.NoPerson", name]);
 
         // Finishing a request again takes it off the list to which a later post has brought it back.
         Change[] again =
