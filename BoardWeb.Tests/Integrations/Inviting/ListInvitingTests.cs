@@ -3,9 +3,11 @@ using System.Text;
 using System.Text.RegularExpressions;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Integrations.Inviting;
 using Connect.BoardWeb.Tests.Access;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Integrations.Inviting;
@@ -78,6 +80,8 @@ public sealed partial class ListInvitingTests(AccessBoards boards) : IAsyncLifet
         await PreviewAsync(_ben);
         await _owner.SendAsync("#send");
         await UntilAsync(_ben, "was sent");
+        // The waiting email asks for no pause, which would delay the next list.
+        Assert.Null(await ActivatorUtilities.CreateInstance<InvitationSender>(_board.Node.App.Services).Jobs.Single().Run(default));
         await _board.CallAsync($"PUT accounts/{sender.Id}/role", new { role = Roles.Administrator });
         _board.Mails.Deferred.TryRemove(_ann, out _);
         var mail = await _board.Mails.WaitAsync(_ann).WithJobAsync("invitations", _board.Node);

@@ -1,3 +1,5 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Data.Writes;
@@ -18,13 +20,18 @@ public sealed class InvitationSender(
     SenderSelection selection,
     WriteBatcher writes,
     ChangeFeed feed,
-    NodeSettings settings
+    InvitationTable table,
+    AccountCache accounts,
+    NodeSettings settings,
+    TimeProvider time
 ) : IJobSource
 {
     /// <summary>The time between two looks for work.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    /// <summary>The version of the table at which nothing was left.</summary>
+    private readonly PausedInvitations _paused = new(table, accounts, feed, time);
+
+    /// <summary>The version of the table at which only paused emails were left.</summary>
     private long? _finished;
 
     /// <summary>An outcome that the database has not accepted yet.</summary>
@@ -41,12 +48,14 @@ public sealed class InvitationSender(
     private async Task<TimeSpan?> RunAsync(CancellationToken cancel)
     {
         var version = feed.Versions.Of(CoreTables.InvitationMail);
+        if (MaySend && await _paused.ReleaseAsync(cancel))
+            _finished = null;
         if (!MaySend || version == _finished)
             return null;
         await RecordAsync();
         var isComplete = true;
         for (var after = Guid.Empty; await mailed.DueAsync(after, cancel) is [.., var last] due; after = last.Id)
-            foreach (var mail in due)
+            foreach (var mail in due.Where(mail => !_paused.Has(mail.Invitation)))
             {
                 var outcome = await SendAsync(mail, cancel);
                 if (outcome == MailOutcome.NotSent)
@@ -57,14 +66,14 @@ public sealed class InvitationSender(
         return isComplete ? null : RetryPause;
     }
 
-    /// <returns>Null if its invitation has ended.</returns>
+    /// <returns>Null if its invitation has ended or is paused.</returns>
     private async Task<MailOutcome?> SendAsync(InvitationMail mail, CancellationToken cancel)
     {
         using var message = await letters.MakeAsync(mail, cancel);
         if (message is not null)
             await pace.WaitAsync(isBulk: true, cancel);
         else if (!await letters.HasEndedAsync(mail, cancel))
-            return MailOutcome.Deferred;
+            return await _paused.TryAddAsync(mail.Invitation, cancel) ? null : MailOutcome.Deferred;
         if (!MaySend)
             return MailOutcome.NotSent;
         MailOutcome? outcome = message is null ? null : await sender.SendAsync(message, MailKind.Invitation, null, cancel);
