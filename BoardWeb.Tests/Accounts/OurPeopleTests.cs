@@ -198,13 +198,23 @@ public sealed class OurPeopleTests(OrganizationStage stage) : IClassFixture<Orga
         var added = await WithPasswordAsync();
         await stage.Calls.CallAsync($"PATCH groups/{group}/members", new { add = new[] { added.Name } });
         Has(await Admin.GoAsync($"/g/{group}"), "provider decides who is in this group");
+        var back = await WithPasswordAsync();
+        await stage.Calls.CallAsync($"PATCH groups/{group}/members", new { add = new[] { back.Name } });
         await stage.AfterAsync(24);
+        await stage.Calls.CallAsync($"PATCH groups/{group}/members", new { remove = new[] { (await stage.AccountAsync(back)).Id } });
+        await stage.Calls.CallAsync($"PATCH groups/{group}/members", new { add = new[] { back.Name } });
         Has(await ann.Browser.GoAsync("/notifications"), Warning);
         Has(await ann.Browser.GoAsync("/c/lab"), "Laboratory");
         await stage.AfterAsync(32);
         await ann.Browser.GoAsync("/c/lab");
         await added.Browser.GoAsync("/c/lab");
         Assert.Equal((HttpStatusCode.NotFound, HttpStatusCode.NotFound), (ann.Browser.Status, added.Browser.Status));
+
+        // Somebody who was added again after their warning gets a new one, with the whole notice.
+        Has(await back.Browser.GoAsync("/c/lab"), "Laboratory");
+        await stage.AfterAsync(40);
+        await back.Browser.GoAsync("/c/lab");
+        Assert.Equal(HttpStatusCode.NotFound, back.Browser.Status);
 
         var form = (IHtmlFormElement)(await Admin.GoAsync(Page)).QuerySelector($"#map-{group}")!;
         form.SetAttribute("action", form.QuerySelector("[formaction]")!.GetAttribute("formaction"));

@@ -2,11 +2,12 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
+using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Moderation.Providers;
 
 /// <summary>Finds the checks on which some access still depends: to the board, or to the groups of a provider.</summary>
-public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople people, GroupDirectory groups, LatestRows rows)
+public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople people, GroupDirectory groups, LatestRows rows, TimeProvider time)
 {
     private ProviderRules Rules => settings.Current.Providers;
 
@@ -24,7 +25,7 @@ public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople peop
     {
         if (check.GroupsOf.Length == 0)
             return new(next => [ProviderSignIns.Suspension(next(), check.Account, isSuspended: true)]);
-        var left = GroupsOf(check).ToList();
+        var left = WarnedOf(check).ToList();
         return new(next => [.. left.SelectMany(change => change.Rows(next)), (check with { EndsAt = 0 }).ToRow(next())])
         {
             After = GroupChange.After(left),
@@ -38,6 +39,13 @@ public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople peop
         where found is not null && groups.Known.MembershipOf(found.Id, check.Account).IsPresent
         select new GroupChange(found, check.Account, Joins: false, mapping.By, check.GroupsOf);
 
+    /// <summary>A warning does not cover a group that the person joined later. An id from a clock that was ahead delays nothing.</summary>
+    private IEnumerable<GroupChange> WarnedOf(ProviderCheck check) =>
+        from change in GroupsOf(check)
+        let joined = groups.Known.MembershipOf(change.Group.Id, check.Account).Id
+        where !RowOrder.IsAfter(joined, check.Id) || joined > Uuid7.Horizon(time.GetUtcNow())
+        select change;
+
     private async Task<List<ProviderCheck>> OfAsync(List<ProviderPerson> all, CancellationToken cancel)
     {
         var ofBoard = all.Where(person => person.HasAccess || !(Rules.IsOn || person.IsProgram))
@@ -48,7 +56,7 @@ public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople peop
         {
             var stored = await rows.ReadAsync<ProviderCheck>(ProviderCheck.Order, new { account }, cancel);
             var unconfirmed = account.SelectMany(_ => providers, (id, provider) => new ProviderCheck(id, GroupsOf: provider));
-            var found = stored.UnionBy(unconfirmed, check => (check.Account, check.GroupsOf));
+            var found = stored.Select(check => WarnedOf(check).Any() ? check : check with { EndsAt = 0 }).UnionBy(unconfirmed, check => (check.Account, check.GroupsOf));
             // If the same provider keeps the person on the board, one warning is enough, and the suspension closes the groups too.
             open.AddRange(found.Where(c => GroupsOf(c).Any() && Rules.RequiredOf(c.GroupsOf)?.Key != ofBoard[c.Account].RuleKey));
         }

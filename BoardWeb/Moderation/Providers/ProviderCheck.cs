@@ -24,13 +24,15 @@ public enum CheckStep
 /// <param name="EndsAt">The end that their warning names; 0 without a warning.</param>
 /// <param name="Mailed">No email with the warning is left to send.</param>
 /// <param name="GroupsOf">The provider whose groups depend on it; empty if access to the board does.</param>
+/// <param name="Id">Of the row that it was read from.</param>
 public sealed record ProviderCheck(
     Guid Account,
     string RuleKey = "",
     long ConfirmedAt = 0,
     long EndsAt = 0,
     bool Mailed = false,
-    string GroupsOf = ""
+    string GroupsOf = "",
+    Guid Id = default
 )
 {
     public static readonly RowOrder Order = new(CoreTables.ProviderCheck);
