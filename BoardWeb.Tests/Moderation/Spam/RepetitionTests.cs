@@ -23,6 +23,48 @@ public sealed class RepetitionTests(ITestOutputHelper output)
             Assert.Equal(200, Assert.Single(WaveGroups.In(board.Recent)).Count);
         });
 
+    [Fact]
+    public void At_most_five_of_200_variations_with_changing_sites_pass() =>
+        Assert.InRange(Enumerable.Range(0, 200).Count(_ => !_board.Holds(_ads.Next("watches", "many-sites"))), 1, 5);
+
+    [Theory]
+    [InlineData("> Cheap watches https://ad.example unsubscribe")]
+    [InlineData("> Cheap watches https://SITE.example unsubscribe")]
+    [InlineData("NOISE\n--\nJoin our mailing list at https://ad.example")]
+    [InlineData("NOISE\n> https://ad.example/attachments/1")]
+    [InlineData("NOISE\n> https://ad.example/listinfo/watches")]
+    [InlineData("cc: a@b Cheap watches https://SITE.example")]
+    [InlineData("NOISE\ncc: https://ad.example a@b")]
+    [InlineData("NOISE\ncc: sales@ad.example")]
+    [InlineData("NOISE\nRegards\n+1 202 555 0143")]
+    [InlineData("NOISE\nBest\nsales@ad.example")]
+    [InlineData("NOISE\n--\n202.555.0143")]
+    [InlineData("NOISE <sales@ad.example>")]
+    [InlineData("NOISE\n\nCheap watches https://SITE.example")]
+    public void The_form_of_an_email_hides_no_advertisement(string text)
+    {
+        Assert.InRange(Passing(() => text.Replace("NOISE", _ads.Noise(20)).Replace("SITE", _ads.Noise(1))), 1, 5);
+        Assert.Equal(30, Assert.Single(WaveGroups.In(_board.Recent)).Count);
+    }
+
+    [Fact]
+    public void People_repeat_their_own_signature_and_quote_that_of_a_member()
+    {
+        for (var i = 0; i < 30; i++)
+            Assert.False(_board.Holds($"{_ads.Noise(8)}\nRegards\nann@home.example, +1 202 555 0143", "ann"));
+        _board.Add($"{Question}\n--\nben@work.example", Trust.Member);
+        Assert.Equal(30, Passing(() => $"{_ads.Noise(8)}\n> ben@work.example"));
+    }
+
+    [Fact]
+    public void An_answer_does_not_let_one_account_repeat_a_link_without_end()
+    {
+        const string Text = $"{Question} https://shop.example/";
+        Assert.False(_board.Holds(Text, "bot", "oak"));
+        Assert.False(_board.Holds($"> {Question}\n\nVarnish {_ads.Noise(8)}", "ann", "oak"));
+        Assert.InRange(Enumerable.Range(0, 30).Count(_ => !_board.Holds(Text, "bot")), 0, 4);
+    }
+
     [Theory]
     [InlineData("Thanks!")]
     [InlineData("Thank you very much, that solved my problem. It works perfectly now!")]

@@ -102,6 +102,17 @@ public sealed class SpamTests(SpamBoard board)
     }
 
     [Fact]
+    public async Task A_member_who_corrects_a_shared_post_does_not_vouch_for_the_link_of_a_newcomer()
+    {
+        var list = Words.Noise(12);
+        var (topic, post) = await Api.TopicAsync("general", $"Teh {list}");
+        await Api.CallAsync($"PUT posts/{post}/shared");
+        await Api.CallAsync($"PUT posts/{post}", new { body = $"Teh {list}\n\n{_text}" }, (await board.PersonAsync()).Token);
+        await Api.CallAsync($"PUT posts/{post}", new { body = $"The {list}\n\n{_text}" });
+        Assert.False(await board.IsPublicAsync(await PostAsync(topic)));
+    }
+
+    [Fact]
     public async Task Private_texts_hold_nothing_and_invited_people_and_programs_are_exempt()
     {
         var (topic, ann, admin) = (await board.TopicAsync(), await board.PersonAsync(), await board.PersonAsync(role: Roles.Administrator));

@@ -23,8 +23,10 @@ internal sealed record ComparedPost(
     /// <summary>Its text is not the one that was reviewed.</summary>
     public bool IsEditedSinceReview { get; init; }
 
-    /// <summary>The latest edit and the first text, if somebody has contributed it to a shared post.</summary>
-    public (Guid Id, Guid By, string Original)? Contribution { get; init; }
+    public string Original { get; init; } = Body;
+
+    /// <summary>The first edit of each person who has contributed to a shared post, the latest first.</summary>
+    public IReadOnlyList<(Guid Id, Guid By, bool IsOpen)> Contributions { get; init; } = [];
 }
 
 /// <summary>Reads the latest posts of all places, whoever may see them.</summary>
@@ -49,6 +51,7 @@ internal static class ComparedPosts
         var rows = connection.QueryOnce<(byte[] Id, byte[] Subject, string Body, bool IsSpared, bool IsOpen)>(sql);
         var states = PostRevisions.Of(connection, [.. posts], null);
         var reviews = decisions.History(connection, rows.Select(r => Ids.Of(r.Subject)), DecisionProperty.Review).ToLookup(d => d.Subject);
+        var contributions = PostRevisions.Contributions(connection, [.. states.Values.Select(state => state.Edit?.Post).OfType<Guid>()]);
         var found = new Dictionary<Guid, ComparedPost>();
         foreach (var row in rows)
         {
@@ -67,7 +70,8 @@ internal static class ComparedPosts
             )
             {
                 IsEditedSinceReview = RowOrder.IsAfter(state.Edit?.Id ?? Guid.Empty, reviews[subject].LastOrDefault()?.Id ?? Guid.Empty),
-                Contribution = state.Edit is { } edit && CoauthorMark.IsContribution(edit.Id) ? (edit.Id, edit.ById, row.Body) : null,
+                Original = row.Body,
+                Contributions = [.. contributions[state.Edit?.Post ?? id]],
             };
         }
         return found;

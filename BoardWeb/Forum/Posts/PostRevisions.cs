@@ -112,6 +112,21 @@ public static class PostRevisions
     internal static List<Revision> Every(DbConnection connection, IEnumerable<Guid> posts) =>
         Read(connection, posts, "TRUE", "ORDER BY r.id");
 
+    /// <summary>For each shared post, the first edit of each contributor and whether their account is open; the latest first.</summary>
+    internal static ILookup<Guid, (Guid Id, Guid By, bool IsOpen)> Contributions(DbConnection connection, Guid[] posts)
+    {
+        var sql = $"""
+            SELECT r.post_id, r.id, r.author_id, ({NameQueries.IsOpen("r.author_id")}) AS is_open FROM post_revision r
+            WHERE r.post_id IN ({string.Join(',', posts.Select(id => $"0x{id:N}"))}) AND r.kind = '{RevisionKind.Edit}'
+              AND {ValidId.Is("r.id")} ORDER BY r.id
+            """;
+        var rows = posts.Length == 0 ? [] : connection.QueryOnce<(byte[] Post, byte[] Id, byte[] By, bool IsOpen)>(sql);
+        return rows.Where(row => CoauthorMark.IsContribution(Ids.Of(row.Id)))
+            .DistinctBy(row => (Ids.Of(row.Post), Ids.Of(row.By)))
+            .Reverse()
+            .ToLookup(row => Ids.Of(row.Post), row => (Ids.Of(row.Id), Ids.Of(row.By), row.IsOpen));
+    }
+
     /// <summary>The first texts of these posts.</summary>
     internal static Dictionary<Guid, string> Originals(DbConnection connection, IEnumerable<Guid> posts) =>
         connection

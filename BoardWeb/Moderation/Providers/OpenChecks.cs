@@ -7,7 +7,13 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Moderation.Providers;
 
 /// <summary>Finds the checks on which some access still depends: to the board, or to the groups of a provider.</summary>
-public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople people, GroupDirectory groups, LatestRows rows, TimeProvider time)
+public sealed class OpenChecks(
+    BoardSettingsReader settings,
+    ProviderPeople people,
+    GroupDirectory groups,
+    LatestRows rows,
+    TimeProvider time
+)
 {
     private ProviderRules Rules => settings.Current.Providers;
 
@@ -56,7 +62,9 @@ public sealed class OpenChecks(BoardSettingsReader settings, ProviderPeople peop
         {
             var stored = await rows.ReadAsync<ProviderCheck>(ProviderCheck.Order, new { account }, cancel);
             var unconfirmed = account.SelectMany(_ => providers, (id, provider) => new ProviderCheck(id, GroupsOf: provider));
-            var found = stored.Select(check => WarnedOf(check).Any() ? check : check with { EndsAt = 0 }).UnionBy(unconfirmed, check => (check.Account, check.GroupsOf));
+            var found = stored
+                .Select(check => WarnedOf(check).Any() ? check : check with { EndsAt = 0 })
+                .UnionBy(unconfirmed, check => (check.Account, check.GroupsOf));
             // If the same provider keeps the person on the board, one warning is enough, and the suspension closes the groups too.
             open.AddRange(found.Where(c => GroupsOf(c).Any() && Rules.RequiredOf(c.GroupsOf)?.Key != ofBoard[c.Account].RuleKey));
         }

@@ -94,9 +94,10 @@ public sealed class RecentSamples(
         // Closing an account erases its sign-up, which must not make its posts trusted.
         if (TrustOf(post, signUp is not null || post.HasClosedAuthor, topic?.Hidden != false) is not { } trust)
             return null;
-        // It has the id of the edit, so that no wave lists the post and bans its author.
-        if (post.Contribution is var (edit, by, original) && by != key.Author && await newcomers.FindAsync(by, edit, cancel) is { } editor)
-            return new(edit, key.Topic, by, editor.Network, printOf(post.Body).Whole.Without(printOf(original).Whole));
+        // Later edits by members do not vouch for it. It has the id of the edit, so that no wave lists the post and bans its author.
+        foreach (var (edit, by, isOpen) in post.Contributions.Where(edit => edit.By != key.Author))
+            if (await newcomers.FindAsync(by, edit, cancel) is var editor && (editor is not null || !isOpen))
+                return new(edit, key.Topic, by, editor?.Network ?? 0, printOf(post.Body).Whole.Without(printOf(post.Original).Whole));
         if (trust == Trust.Member && !await newcomers.VouchesAsync(key.Author, cancel))
             return null;
         var print = printOf($"{(post.OpensTopic ? topic?.Title : null)}\n{details}\n{post.Body}");

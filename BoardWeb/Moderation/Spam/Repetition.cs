@@ -35,7 +35,7 @@ public sealed class Repetition
     /// <summary>More authors from one address are no class.</summary>
     private const int MaxClass = 40;
 
-    /// <summary>Somebody takes part who has published so many posts with so many words, apart from those with a lead.</summary>
+    /// <summary>Somebody takes part who has published so many posts with so many words, without the lead or in discussions.</summary>
     private const int RegularPosts = 3,
         RegularWords = 12;
 
@@ -48,6 +48,9 @@ public sealed class Repetition
     /// <summary>A usual word is in at least so many posts.</summary>
     private const int MinUsual = 2;
 
+    /// <summary>A contact that is named in passing counts after so many uses.</summary>
+    private const int MinSpread = 4;
+
     private readonly Sample _sample;
     private readonly TextPrint _print;
 
@@ -55,6 +58,9 @@ public sealed class Repetition
     private readonly Marks _strange;
 
     private readonly ILookup<Guid, Sample> _topics;
+
+    /// <summary>The public posts of its author, by their topic.</summary>
+    private readonly ILookup<Guid, Sample> _published;
 
     /// <summary>What it cites does not come from its topic, so it counts.</summary>
     private readonly bool _isWhole;
@@ -71,13 +77,15 @@ public sealed class Repetition
                 && Quotes(cited, other.Print)
                 && (other.Trust != Trust.Held || sample.Print.Words.Count > 0)
             );
-        _print = Unvouched(_isWhole ? sample.Print.Whole : WithOwnCitedLeads(sample, recent), recent);
+        var spread = sample.Print.Named.Without(sample.Print.Whole.Leads).Where(contact => IsSpread(contact, recent));
+        _print = Unvouched((_isWhole ? sample.Print.Whole : WithOwnCitedLeads(sample, recent)).With(spread), recent);
         var isInClass = sample.Network != 0 && recent.Where(IsNeighbour).DistinctBy(other => other.Author).Count() < MaxClass;
         _topics = recent.Where(post => post.Trust != Trust.Gone).ToLookup(post => post.Topic);
+        _published = recent.Where(post => post.Author == sample.Author && post.Trust == Trust.Newcomer).ToLookup(post => post.Topic);
         _strange = _print.Leads.Where(lead => !IsOfRegular(lead, recent) && !IsDiscussed(lead, recent));
         var isInDiscussion = IsInDiscussion(sample);
         var related = recent
-            .Select(other => (Other: other, Shared: SharedWith(other), HasLead: _strange.SharedWith(other.Print.Whole.Leads) > 0))
+            .Select(other => (Other: other, Shared: SharedWith(other), HasLead: _strange.SharedWith(other.Print.Named) > 0))
             .ToLookup(each => each.Shared is not null || each.HasLead);
         var usual = new Lazy<Marks>(() => UsualIn([.. related[false].Select(each => each.Other)]));
         foreach (var (other, shared, hasLead) in related[true].Where(each => !each.Other.IsTrusted))
@@ -129,7 +137,7 @@ public sealed class Repetition
     {
         var own = reply.Print;
         var brought = own.Whole.Leads.Where(lead => !recent.Any(post => post.Topic == reply.Topic && post.Print.Leads.Has(lead)));
-        return new(own.Words, own.Pairs, own.Leads.With(brought), own.Pitch);
+        return own.With(brought);
     }
 
     /// <summary>The print without what a moderator has approved, and what members brought up.</summary>
@@ -156,25 +164,36 @@ public sealed class Repetition
         return print;
     }
 
+    /// <summary>Several others have named this contact, or the author has in the same text, and nobody vouches for it.</summary>
+    private bool IsSpread(int contact, IReadOnlyList<Sample> recent)
+    {
+        var uses = recent.Where(post => post.Print.Named.Has(contact)).ToList();
+        var others = uses.Where(post => post.Author != _sample.Author).DistinctBy(post => post.Author).Count();
+        var own = uses.Count(post => post.Author == _sample.Author && post.Print.IsSame(_sample.Print));
+        return others + own >= MinSpread && !uses[0].IsTrusted && !uses.Exists(post => post.Trust == Trust.Approved);
+    }
+
     /// <summary>On a new board everybody is a newcomer, and many link to the site that the board is about.</summary>
     private bool IsOfRegular(int lead, IReadOnlyList<Sample> recent)
     {
-        var uses = recent.Where(post => post.Print.Whole.Leads.Has(lead)).ToLookup(post => post.Trust, post => post.Author);
+        var uses = recent.Where(post => post.Print.Named.Has(lead)).ToLookup(post => post.Trust, post => post.Author);
         var published = uses[Trust.Newcomer].ToHashSet();
         // Somebody who has not published the link yet must have discussed: only their posts with quotes count.
         var others = uses[Trust.Held].Append(_sample.Author).ToHashSet();
         var theirs = recent.Where(post =>
             (published.Contains(post.Author) || (post.Print.Cited is not null && others.Contains(post.Author)))
-            && !post.Print.Whole.Leads.Has(lead)
+            && (!post.Print.Named.Has(lead) || IsInDiscussion(post))
         );
         return uses[Trust.Gone].Count() < published.Count && AuthorsOf(theirs, RegularPosts).Any();
     }
 
-    /// <summary>A quarter of the posts with this lead are parts of discussions. Advertisements stand alone.</summary>
+    /// <summary>A quarter of the uses of this lead are parts of discussions. Advertisements stand alone.</summary>
     private bool IsDiscussed(int lead, IReadOnlyList<Sample> recent)
     {
-        var uses = recent.Where(post => post.Print.Whole.Leads.Has(lead)).TakeLast(MaxOfTopic).Append(_sample).ToList();
-        return 4 * uses.Count(post => post.Trust != Trust.Gone && IsInDiscussion(post)) >= uses.Count;
+        var uses = recent.Where(post => post.Print.Named.Has(lead)).TakeLast(MaxOfTopic).Append(_sample).ToList();
+        // Somebody else who often uses it, as in a signature, counts once.
+        var voices = uses.GroupBy(post => post.Trust == Trust.Gone || post.Author == _sample.Author ? post.Post : post.Author).ToList();
+        return 4 * voices.Count(voice => voice.Any(post => post.Trust != Trust.Gone && IsInDiscussion(post))) >= voices.Count;
     }
 
     /// <summary>It answers somebody in its topic or gets an answer, or a post without leads says the same thing in other words.</summary>
@@ -225,7 +244,13 @@ public sealed class Repetition
 
     private bool IsNeighbour(Sample other) => other.Network == _sample.Network;
 
-    private TextPrint PrintOf(Sample other) => _isWhole ? other.Print.Whole : other.Print;
+    /// <summary>Somebody who quotes the author, with their signature, has not written the same.</summary>
+    private TextPrint PrintOf(Sample other) =>
+        _isWhole && !(other.Print is { Cited: { } cited } && other.Author != _sample.Author && QuotesAuthor(cited, other.Topic))
+            ? other.Print.Whole
+            : other.Print;
+
+    private bool QuotesAuthor(TextPrint cited, Guid topic) => _published[topic].Any(own => Quotes(cited, own.Print));
 
     /// <summary>The words that make another text similar; null if it is not. Scripts use synonyms, so a part of them is enough. Less
     /// is needed if both lead somewhere, and if the other one is suspect itself.</summary>
@@ -235,11 +260,13 @@ public sealed class Repetition
         var (factor, fewest) = other.Trust is Trust.Held or Trust.Gone ? (0.75, 1) : (1, 2);
         var bothLead = _strange.Count > 0 && theirs.Leads.Count > 0;
         var isVariation = bothLead
-            ? Share(_print.Words, theirs.Words, 3) >= 0.26 * factor || Share(_print.Words, theirs.Words, fewest) >= 0.7 * factor
+            ? Share(_print.Words, theirs.Words, 3) >= 0.26 * factor || Share(_print.Words, theirs.Words, fewest) >= 0.5
             : Share(_print.Words, theirs.Words, 4) >= 0.4 * factor || Share(_print.Words, theirs.Words, fewest + 2) >= 0.7;
         if (isVariation || IsCopy(_print, theirs))
             return _print.Words.Where(theirs.Words.Has);
-        return (bothLead && Share(_print.Pitch, theirs.Pitch, 3) >= 0.3 * factor) || HasSamePitch(other)
+        return
+            (bothLead && (Share(_print.Pitch, theirs.Pitch, 3) >= 0.3 * factor || Share(_print.Pitch, theirs.Pitch, 2) >= 0.7))
+            || HasSamePitch(other)
             ? _print.Pitch.Where(theirs.Pitch.Has)
             : null;
     }

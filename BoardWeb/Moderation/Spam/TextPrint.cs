@@ -22,8 +22,12 @@ public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Ma
     /// <summary>Its quotes, code and signature; null if it has none.</summary>
     public TextPrint? Cited { get; private init; }
 
+    /// <summary>All leads of the whole text, also those that emails have in passing: the contacts in quotes, signatures and headers.
+    /// </summary>
+    public Marks Named { get; private init; } = Leads;
+
     /// <summary>With what counts of <see cref="Cited"/>.</summary>
-    public TextPrint Whole => Cited is null ? this : field ??= With(Cited, Words.Count < FewWords);
+    public TextPrint Whole => Cited is null ? this : field ??= With(Cited, Words.Count < FewWords) with { Named = Named };
 
     /// <param name="ownHost">Links to the board are no leads.</param>
     public static TextPrint Of(string markdown, string ownHost)
@@ -35,19 +39,24 @@ public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Ma
             isCode ^= line.StartsWith("```", StringComparison.Ordinal) || line.StartsWith("~~~", StringComparison.Ordinal);
             hasEnded |= EndOfMail().IsMatch(line) || Farewell().IsMatch(line);
             var isCited = isCode || hasEnded || line.StartsWith('>') || line.EndsWith("wrote:", StringComparison.Ordinal);
-            if (!isCited || !OfList().IsMatch(line))
-                (isCited ? cited : own).Append(line).Append('\n');
+            (isCited ? cited : own).Append(isCited ? OfList().Replace(line, " ") : line).Append('\n');
         }
-        return OfPart(own.ToString(), ownHost, withContacts: true) with
-        {
-            Cited = cited.Length > 0 ? OfPart(cited.ToString(), ownHost, withContacts: false) : null,
-        };
+        var named = new HashSet<string>();
+        Spam.Leads.Take(Plain(markdown), ownHost, withContacts: true, named);
+        var print = OfPart(own.ToString(), ownHost, withContacts: true);
+        var rest = cited.Length > 0 ? OfPart(cited.ToString(), ownHost, withContacts: false) : null;
+        return print with { Cited = rest, Named = Marks.Of(named, MaxLeads).With(print.Leads).With(rest?.Leads ?? Marks.None) };
     }
 
     public TextPrint Without(TextPrint other) =>
-        new(Words.Without(other.Words), Pairs.Without(other.Pairs), Leads.Without(other.Leads), Pitch.Without(other.Words));
+        new(Words.Without(other.Words), Pairs.Without(other.Pairs), Leads.Without(other.Leads), Pitch.Without(other.Words))
+        {
+            Named = Named.Without(other.Named),
+        };
 
     public TextPrint Without(Marks leads) => new(Words, Pairs, Leads.Without(leads), Pitch);
+
+    public TextPrint With(Marks leads) => new(Words, Pairs, Leads.With(leads), Pitch);
 
     public bool IsSame(TextPrint other) => Whole.Words.IsSame(other.Whole.Words) && Whole.Leads.IsSame(other.Whole.Leads);
 
@@ -56,10 +65,13 @@ public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Ma
             ? new(Words.With(other.Words), Pairs.With(other.Pairs), Leads.With(other.Leads), Pitch.With(other.Pitch))
             : new(Words, Pairs, Leads.With(other.Leads), Pitch.With(other.Pitch));
 
+    private static string Plain(string text) =>
+        Unseen().Replace(Uri.UnescapeDataString(WebUtility.HtmlDecode(text)), "").ToLowerInvariant();
+
     private static TextPrint OfPart(string text, string ownHost, bool withContacts)
     {
         var (leads, words, pitch) = (new HashSet<string>(), new List<string>(), new List<string>());
-        var plain = Unseen().Replace(Uri.UnescapeDataString(WebUtility.HtmlDecode(text)), "").ToLowerInvariant();
+        var plain = Person().Replace(Plain(text), "");
         var start = 0;
         foreach (var paragraph in Spam.Leads.Take(plain, ownHost, withContacts, leads).Split("\n\n"))
         {
@@ -78,12 +90,16 @@ public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Ma
         return new(Marks.Of(words, MaxWords), Marks.Of(pairs, MaxWords), Marks.Of(leads, MaxLeads), Marks.Of(pitch, MaxWords));
     }
 
-    /// <summary>Formats, invisible characters, addresses of files and posts, and people as mail programs name them.</summary>
+    /// <summary>Formats, invisible characters, and addresses of files and posts.</summary>
+    [GeneratedRegex(@"[*_~`\\\p{Cf}]|\(/[fptu]/[^\s()]*\)")]
+    private static partial Regex Unseen();
+
+    /// <summary>People as mail programs and patches name them.</summary>
     [GeneratedRegex(
-        @"[*_~`\\\p{Cf}]|\(/[fptu]/[^\s()]*\)|<\s?[^\s<>@/]+@[^\s<>]+>|^[ >]*(?:[a-z-]{1,20}-by|cc):.*@.*",
+        @"<\s?[^\s<>@/]+@[^\s<>]+>|^[ >]*(?:[a-z-]{1,20}-by|cc):(?: [^\s@/]{1,30}){0,4} <?[\w.+-]{1,64}@[\w.-]+>?",
         RegexOptions.Multiline
     )]
-    private static partial Regex Unseen();
+    private static partial Regex Person();
 
     /// <summary>What mail programs put before a signature, a footer or the answered email.</summary>
     [GeneratedRegex(@"\A(?:\\?--\\?|(?:\\?_){20,}|\\?-{3,} ?(?:original|forwarded|next) \w+ ?-{3,}|[\\*]{0,4}from:.*@.*)\z")]
@@ -95,7 +111,7 @@ public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Ma
     [GeneratedRegex(@"(?<!>.{0,3})\bon [^\n0-9]{0,25}[0-9][^\n]{5,120} wrote:(?![\s\\]*>)")]
     private static partial Regex UnmarkedQuote();
 
-    /// <summary>A line that a mailing list adds to each email.</summary>
-    [GeneratedRegex(@"unsubscribe|subscribed to|mailing list|listinfo|posting.guide|groups\.google\.com/d/|scrubbed|/attachments/")]
+    /// <summary>What a mailing list adds to each email. The rest of the line counts, and the link is still <see cref="Named"/>.</summary>
+    [GeneratedRegex(@"(?:\b[\w-]{1,30} )?mailing list|\bunsubscribe(?: send an email)?(?!\S)|https?://[\w./-]{1,100}/listinfo/\S*")]
     private static partial Regex OfList();
 }
