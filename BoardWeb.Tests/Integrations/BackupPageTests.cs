@@ -136,6 +136,7 @@ public sealed class BackupPageTests
             Assert.Contains(says, Text(await owner.GoAsync("/admin"), "#survives-provider"));
         }
         Assert.Contains("are sent to the others", Text(await owner.GoAsync("/admin"), "#survives-server"));
+        Assert.Equal("Backups", Text(await owner.GoAsync("/admin"), "#survives-all a[href='/admin/backups']"));
     }
 
     private static BackupSettings Stored(BoardNode node) => BackupSettings.In(node.Service<RingSettingsWatch>().ReadNow());
