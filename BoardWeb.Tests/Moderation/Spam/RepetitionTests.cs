@@ -23,6 +23,18 @@ public sealed class RepetitionTests(ITestOutputHelper output)
             Assert.Equal(200, Assert.Single(WaveGroups.In(board.Recent)).Count);
         });
 
+    [Theory]
+    [InlineData("git clone git@github.com:ann/boat", 0)]
+    [InlineData("ssh pi@192.168.1.2", 0)]
+    [InlineData("sign in as user@example.com", 0)]
+    [InlineData("write to git@watches.com", 1)]
+    public void An_address_in_a_command_is_no_contact(string text, int contacts)
+    {
+        HashSet<string> leads = [];
+        Leads.Take(text, "board.test", withContacts: true, leads);
+        Assert.Equal(contacts, leads.Count(lead => lead.Contains('@', StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void At_most_five_of_200_variations_with_changing_sites_pass() =>
         Assert.InRange(Enumerable.Range(0, 200).Count(_ => !_board.Holds(_ads.Next("watches", "many-sites"))), 1, 5);

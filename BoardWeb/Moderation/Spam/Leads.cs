@@ -26,7 +26,7 @@ internal static partial class Leads
             {
                 var (mailbox, host, path) = (found.Groups["mailbox"].Value, found.Groups["host"].Value, found.Groups["path"].Value);
                 if (mailbox.Length > 0)
-                    return Add(withContacts ? mailbox + host : null);
+                    return Add(withContacts && !IsCode(mailbox, host) ? mailbox + host : null);
                 var isName = found.Value == host && Name().IsMatch(host);
                 return Add(isName || host == ownHost || host == $"www.{ownHost}" || Local().IsMatch(host) ? null : Of(host, path));
             });
@@ -40,6 +40,12 @@ internal static partial class Leads
             return Gap;
         }
     }
+
+    /// <summary>Commands and examples have words that look like addresses, but reach nobody.</summary>
+    private static bool IsCode(string mailbox, string host) =>
+        (mailbox == "git@" && host is "github.com" or "gitlab.com" or "bitbucket.org" or "codeberg.org")
+        || host is "example.com" or "example.org"
+        || char.IsAsciiDigit(host[^1]);
 
     private static string? Of(string host, string path)
     {
