@@ -28,12 +28,8 @@ public sealed class RepetitionTests(ITestOutputHelper output)
     [InlineData("ssh pi@192.168.1.2", 0)]
     [InlineData("sign in as user@example.com", 0)]
     [InlineData("write to git@watches.com", 1)]
-    public void An_address_in_a_command_is_no_contact(string text, int contacts)
-    {
-        HashSet<string> leads = [];
-        Leads.Take(text, "board.test", withContacts: true, leads);
-        Assert.Equal(contacts, leads.Count(lead => lead.Contains('@', StringComparison.Ordinal)));
-    }
+    public void An_address_in_a_command_is_no_contact(string text, int contacts) =>
+        Assert.Equal(contacts, TextPrint.Of(text, "board.test").Named.Count);
 
     [Fact]
     public void At_most_five_of_200_variations_with_changing_sites_pass() =>
