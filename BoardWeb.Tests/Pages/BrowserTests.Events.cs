@@ -64,6 +64,7 @@ public sealed partial class BrowserTests
         await ArriveAsync(page, "/t/");
         await CheckAsync(page, "event-settings");
         await VisitAsync(page, "/c/general/settings#timers");
+        await page.EvaluateAsync("scrollTo({ top: 0, behavior: 'instant' })"); // axe takes a link that is half under the header as small
         await CheckAsync(page, "event-channel");
         await ring.StepAsync();
         await VisitAsync(guest, $"/t/{topic}");
