@@ -21,15 +21,21 @@ internal static class ProcessTable
     {
         try
         {
-            // The name in parentheses can contain spaces and parentheses, so count the fields after the last parenthesis.
-            var text = File.ReadAllText($"/proc/{pid}/stat");
-            var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
-            return (fields[0][0], ulong.Parse(fields[19]));
+            return ParseStat(File.ReadAllText($"/proc/{pid}/stat"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return null;
         }
+    }
+
+    public static (char State, ulong StartTicks) ParseStat(string text)
+    {
+        // The name in parentheses can contain spaces and parentheses, so count the fields after the last parenthesis.
+        var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
+        var (state, threads) = (fields[0][0], int.Parse(fields[17]));
+        // The letter is that of the first thread. Ports and locks stay taken until the last thread has ended.
+        return (state == 'Z' && threads > 1 ? 'R' : state, ulong.Parse(fields[19]));
     }
 
     /// <summary>All running processes of the ring in <paramref name="folder"/>.</summary>

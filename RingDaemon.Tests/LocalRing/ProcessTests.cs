@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Connect.Cli.Local;
+using Connect.LoadTests.Ring;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Local;
@@ -26,6 +27,17 @@ public sealed class ProcessTests : IDisposable
         Assert.False(earlier.IsAlive);
         Assert.False(earlier.Send(Signal.Stop));
         Assert.False((me with { Boot = "another boot" }).IsAlive);
+    }
+
+    [Theory]
+    [InlineData('Z', 1, 'Z')]
+    [InlineData('Z', 2, 'R')]
+    [InlineData('T', 2, 'T')]
+    public void A_process_runs_until_its_last_thread_has_ended(char ofFirstThread, int threads, char expected)
+    {
+        var stat = $"812 (haproxy) {ofFirstThread} 1 812 812 0 -1 4228108 950 0 0 0 3 1 0 0 20 0 {threads} 0 8110754 0 0";
+        Assert.Equal(expected, ProcessTable.ParseStat(stat).State);
+        Assert.Equal(expected, ProcessUsage.Parse(stat).State);
     }
 
     [Fact]

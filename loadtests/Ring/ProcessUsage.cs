@@ -33,7 +33,9 @@ public sealed record ProcessUsage(char State, long CpuTicks, ulong StartTicks)
     public static ProcessUsage Parse(string stat)
     {
         var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-        return new(fields[0][0], long.Parse(fields[11]) + long.Parse(fields[12]), ulong.Parse(fields[19]))
+        var (state, threads) = (fields[0][0], int.Parse(fields[17]));
+        // The letter is that of the first thread. Ports and locks stay taken until the last thread has ended.
+        return new(state == 'Z' && threads > 1 ? 'R' : state, long.Parse(fields[11]) + long.Parse(fields[12]), ulong.Parse(fields[19]))
         {
             Parent = int.Parse(fields[1]),
         };
