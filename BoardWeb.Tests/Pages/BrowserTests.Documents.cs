@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Forum;
+using Connect.BoardWeb.Tests.Forum.CommonMark;
 using Connect.BoardWeb.Tests.Integrations.Archive;
 using Connect.BoardWeb.Tests.Integrations.Archive.Lists;
 using Connect.Cli.Demo;
@@ -89,10 +90,9 @@ public sealed partial class BrowserTests
     [Fact, Trait("Run", "all")]
     public async Task Changing_a_word_of_the_examples_of_CommonMark_changes_nothing_else()
     {
-        var examples = JsonNode.Parse(await File.ReadAllTextAsync(Samples.At("commonmark/spec.json")))!.AsArray();
         var page = await WithDocumentsAsync();
         await using var browser = page.Context;
-        await AssertUndamagedAsync(page, [.. examples.Select(example => (string)example!["markdown"]!)], words: 100);
+        await AssertUndamagedAsync(page, [.. CommonMarkTests.Examples.Values.Select(example => example.Markdown)], words: 100);
     }
 
     [Fact, Trait("Run", "all")]

@@ -48,7 +48,7 @@ public sealed partial class CommonMarkTests
         ["Labels are compared without regard to case, but ẞ is not SS"] = [540],
     };
 
-    private static readonly Dictionary<int, (string Markdown, string Html, string Section)> Examples = Read();
+    internal static readonly Dictionary<int, (string Markdown, string Html, string Section)> Examples = Read();
 
     public static TheoryData<int, string> Numbers => [.. Examples.Select(e => (e.Key, e.Value.Section))];
 
