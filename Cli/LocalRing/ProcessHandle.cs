@@ -54,6 +54,25 @@ public sealed class ProcessHandle
     /// <summary>The process in a file, if it runs.</summary>
     public static ProcessHandle? Find(ProcessFile file) => file.Running is { } running ? new(file, running) : null;
 
+    /// <summary>Kills the processes of a folder and waits for their end. Returns the ids of those that have not ended in time.</summary>
+    internal static async Task<int[]> KillMarkedAsync(string folder, string mark, TimeSpan timeout, CancellationToken cancel)
+    {
+        // A dying process loses its environment, and with it the mark, before it releases its ports and locks.
+        var left = new HashSet<ProcessIdentity>();
+        await Eventually.TrueAsync(
+            () =>
+            {
+                left.UnionWith(ProcessTable.Marked(folder, mark));
+                var isDone = left.Count == 0;
+                left.RemoveWhere(process => !process.Send(Signal.Kill));
+                return isDone;
+            },
+            timeout,
+            cancel
+        );
+        return [.. left.Select(process => process.Pid)];
+    }
+
     /// <summary>Stops the process with SIGTERM, and kills it after <paramref name="timeout"/>. Returns when it has ended.</summary>
     public async Task StopAsync(TimeSpan timeout)
     {

@@ -46,20 +46,7 @@ internal static class RingDown
     /// <summary>Kills the remaining processes: children, and processes whose pid file was deleted.</summary>
     private static async Task KillRestAsync(RingFolder folder)
     {
-        var gone = await Eventually.TrueAsync(
-            () =>
-            {
-                var rest = ProcessTable.Marked(folder.Path).ToList();
-                foreach (var process in rest)
-                    process.Send(Signal.Kill);
-                return rest.Count == 0;
-            },
-            ProgramTimeout,
-            CancellationToken.None
-        );
-        if (!gone)
-            throw new LocalRingException(
-                $"These processes of the ring did not end: {string.Join(", ", ProcessTable.Marked(folder.Path).Select(p => p.Pid))}."
-            );
+        if (await ProcessHandle.KillMarkedAsync(folder.Path, ProcessTable.Mark, ProgramTimeout, CancellationToken.None) is [_, ..] left)
+            throw new LocalRingException($"These processes of the ring did not end: {string.Join(", ", left)}.");
     }
 }

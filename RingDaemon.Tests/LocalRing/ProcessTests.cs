@@ -67,6 +67,18 @@ public sealed class ProcessTests : IDisposable
     }
 
     [Fact]
+    public async Task Killing_by_the_mark_ends_a_process_and_its_child()
+    {
+        Start("sh -c 'echo child; kill -STOP $$' & wait");
+        await Eventually.IsTrueAsync(() => LogTail.Lines(_temporary.At("log/x.log"), 1) is ["child"]);
+        var both = ProcessTable.Marked(_temporary.Path).ToList();
+        Assert.Equal(2, both.Count);
+        var cancel = TestContext.Current.CancellationToken;
+        Assert.Empty(await ProcessHandle.KillMarkedAsync(_temporary.Path, ProcessTable.Mark, Deadline, cancel));
+        Assert.DoesNotContain(both, process => process.IsAlive);
+    }
+
+    [Fact]
     public async Task A_frozen_process_can_be_stopped()
     {
         var process = Start("exec sleep 60");

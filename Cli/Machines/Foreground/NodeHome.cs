@@ -124,10 +124,8 @@ internal sealed class NodeHome : IDisposable
     /// <summary>The four programs end with their supervisor, but a temporary server or a step of the set-up does not.</summary>
     public static async Task EndLeftProgramsAsync(CancellationToken cancel)
     {
-        if (!await Eventually.TrueAsync(() => Kill() == 0, KillTakes, cancel))
+        if (await ProcessHandle.KillMarkedAsync(Folder, Mark, KillTakes, cancel) is not [])
             throw new SettingsException($"Programs of connect run still use {Folder}, and do not end after SIGKILL.");
-
-        static int Kill() => ProcessTable.Marked(Folder, Mark).ToList().Count(process => process.Send(Signal.Kill));
     }
 
     private static void PrepareFolders()
