@@ -31,7 +31,7 @@ public class RingSimulationTests
             () => SimulationBatch.Play(seeds, i => StoryDraw.Of((ulong)i + 1, 2, 5), new(), r => sizes.Add(r.Story.Nodes)),
             TestContext.Current.CancellationToken
         );
-        Assert.Empty(batch.Broken.Select(r => $"seed {r.Story.Seed}: {r.Violation}"));
+        AssertNone(batch.Broken);
         Assert.True(batch.Acknowledged > 100 * seeds); // enough posts were made
         Assert.Equal([2, 3, 4, 5], sizes.Order());
     }
@@ -224,6 +224,10 @@ public class RingSimulationTests
     [Fact, Trait("Run", "all")]
     public async Task A_reset_of_servers_logs_loses_no_acknowledged_post() => await Hold(StoryDraw.Resets);
 
+    /// <summary>n2 and n3 copy two rows from n4 just after n1 has copied the rows of n2. No log has them.</summary>
+    [Fact]
+    public Task A_node_that_the_repair_after_a_reset_left_out_gets_the_rows_by_comparing() => Hold(_ => StoryDraw.Resets(276), 1);
+
     [Fact, Trait("Run", "all")]
     public async Task Locked_tables_and_stopped_appliers_lose_no_post_and_the_ring_closes_again() => await Hold(StoryDraw.Administrator);
 
@@ -271,8 +275,15 @@ public class RingSimulationTests
             () => SimulationBatch.Play(count, i => draw((ulong)i + 1), new()),
             TestContext.Current.CancellationToken
         );
-        Assert.Empty(batch.Broken.Select(r => $"seed {r.Story.Seed}: {r.Violation}"));
+        AssertNone(batch.Broken);
         Assert.True(batch.Acknowledged > 20 * count);
+    }
+
+    /// <summary>Prints whole violations and their stories. <c>Assert.Empty</c> would shorten them.</summary>
+    private static void AssertNone(IEnumerable<SimulationResult> broken)
+    {
+        if (string.Join("\n\n", broken.Select(r => $"{r.Violation}\n{r.Story}")) is { Length: > 0 } message)
+            Assert.Fail(message);
     }
 
     [Fact]

@@ -31,35 +31,37 @@ internal sealed class SimulatedRepair(SimulatedDaemon daemon, DaemonProcess proc
         }
     }
 
-    /// <summary>The continuous comparison, only for rows that somebody has deleted. For others it would hide faults of
-    /// replication.</summary>
+    /// <summary>The continuous comparison, only for rows that somebody has deleted or that a repair has copied. For others it would
+    /// hide faults of replication.</summary>
     public async Task CompareAsync()
     {
         while (true)
         {
             await process.Calls.PassAsync(CompareEvery);
-            if (ring.Deleted.Count == 0 || daemon.Report.Phase != Phase.Serving)
+            if (ring.Deleted.Count + ring.CopiedByRepair.Count == 0 || daemon.Report.Phase != Phase.Serving)
                 continue;
             foreach (var other in process.Membership.Current.ServingExcept(daemon.Name).Select(m => ring[m.Name]))
             {
-                if (other.Server.Executed.Equals(daemon.Server.Executed) && other.Server.Disk.Rows.Except(Rows).Any(ring.Deleted.Contains))
-                    await TryCopyFromAsync(other, ring.Deleted.Contains);
+                if (other.Server.Executed.Equals(daemon.Server.Executed) && other.Server.Disk.Rows.Except(Rows).Any(IsCompared))
+                    await TryCopyFromAsync(other, IsCompared);
             }
         }
+
+        bool IsCompared(int row) => ring.Deleted.Contains(row) || ring.CopiedByRepair.Contains(row);
     }
 
     /// <summary>Copies the rows that this node lacks, as far as the donor sends them.</summary>
     /// <param name="wanted">Null for all rows.</param>
-    /// <returns>Their number.</returns>
+    /// <returns>The copied rows.</returns>
     /// <exception cref="ResyncException">The donor did not answer.</exception>
-    public async Task<long> CopyFromAsync(SimulatedDaemon donor, Func<int, bool>? wanted = null)
+    public async Task<int[]> CopyFromAsync(SimulatedDaemon donor, Func<int, bool>? wanted = null)
     {
         var missing = await AskAsync<int[]>(donor, () =>
             [.. donor.Server.Disk.Rows.Except(Rows).Where(row => wanted?.Invoke(row) != false)]
         );
         var kept = await process.Calls.AskAsync(donor, ReviewDeadline, d => d.Repair.ReviewAsync(missing, lacking: daemon))
             ?? throw new ResyncException($"{donor.Name} did not send all of its rows");
-        return await AskAsync(donor, () => kept.Where(donor.Server.Disk.Rows.Contains).Count(Rows.Add));
+        return await AskAsync(donor, () => kept.Where(donor.Server.Disk.Rows.Contains).Where(Rows.Add).ToArray());
     }
 
     /// <summary>The same for a repair, which leaves out a donor that does not answer.</summary>
@@ -67,8 +69,10 @@ internal sealed class SimulatedRepair(SimulatedDaemon daemon, DaemonProcess proc
     {
         try
         {
-            if (await CopyFromAsync(donor, wanted) is > 0 and var rows)
-                ring.Note($"{daemon.Name}: copied {rows} rows from {donor.Name}");
+            var rows = await CopyFromAsync(donor, wanted);
+            ring.CopiedByRepair.UnionWith(rows);
+            if (rows.Length > 0)
+                ring.Note($"{daemon.Name}: copied {rows.Length} rows from {donor.Name}");
         }
         catch (ResyncException)
         {

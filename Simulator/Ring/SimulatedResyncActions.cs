@@ -48,7 +48,7 @@ internal sealed class SimulatedResyncActions(SimulatedDaemon daemon, DaemonProce
         var onlyHere = await process.Repair.AskAsync(there, () => daemon.Server.Disk.Rows.Except(there.Server.Disk.Rows));
         return await process.Repair.ReviewAsync(onlyHere, lacking: there) is null
             ? throw new ResyncException($"{donor.Name} did not answer")
-            : copied;
+            : copied.Length;
     }
 
     public async Task RepairAllAsync(CancellationToken cancel)
