@@ -226,7 +226,13 @@ public class RingSimulationTests
 
     /// <summary>n2 and n3 copy two rows from n4 just after n1 has copied the rows of n2. No log has them.</summary>
     [Fact]
-    public Task A_node_that_the_repair_after_a_reset_left_out_gets_the_rows_by_comparing() => Hold(_ => StoryDraw.Resets(276), 1);
+    public async Task A_node_that_the_repair_after_a_reset_left_out_gets_the_rows_by_comparing()
+    {
+        var story = StoryDraw.Resets(276);
+        var result = await Task.Run(() => RingSimulation.Run(story, new() { Tells = true }), TestContext.Current.CancellationToken);
+        Assert.Null(result.Violation);
+        Assert.Contains(result.Told, line => line.EndsWith("n1: copied 2 rows from n2", StringComparison.Ordinal));
+    }
 
     [Fact, Trait("Run", "all")]
     public async Task Locked_tables_and_stopped_appliers_lose_no_post_and_the_ring_closes_again() => await Hold(StoryDraw.Administrator);

@@ -51,6 +51,7 @@ internal sealed class SimulatedResyncActions(SimulatedDaemon daemon, DaemonProce
             : copied.Length;
     }
 
+    /// <remarks>Unlike the real repair, this copies no rows to this node or to resyncing ones, and notes no gaps in the logs.</remarks>
     public async Task RepairAllAsync(CancellationToken cancel)
     {
         if (ring.Plant.ResyncsWithoutSaving)
