@@ -51,7 +51,8 @@ internal sealed class SimulatedResyncActions(SimulatedDaemon daemon, DaemonProce
             : copied.Length;
     }
 
-    /// <remarks>Unlike the real repair, this copies no rows to this node or to resyncing ones, and notes no gaps in the logs.</remarks>
+    /// <remarks>Unlike the real repair, this copies no rows to this node and leaves out resyncing nodes. It also does not record
+    /// that a binary log lacks the copied rows.</remarks>
     public async Task RepairAllAsync(CancellationToken cancel)
     {
         if (ring.Plant.ResyncsWithoutSaving)

@@ -73,7 +73,7 @@ internal sealed class SimulatedRing
     /// <summary>The rows that somebody has deleted with SQL, also if the deletion was lost.</summary>
     public RowSet Deleted { get; } = new();
 
-    /// <summary>The rows that a repair has copied. Repairs write no binary log, so other nodes can still lack these rows.</summary>
+    /// <summary>The rows that a repair has copied. These copies are in no binary log, so other nodes can still lack them.</summary>
     public HashSet<int> CopiedByRepair { get; } = [];
 
     /// <summary>Half of the deleted rows grant a right, like a token. All other rows are posts.</summary>
