@@ -99,7 +99,7 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
         List<string> wanted = [.. Replica.Tables.Except(leftOut)];
         var used = writers.Tables;
 
-        // An action is repeated until it has used all its routes. One that is refused again and again gets new places.
+        // An action is repeated until it has run to its end and used all its routes. One that is refused again and again gets new places.
         // An action that switches something on and off offers other routes each time, so it runs at least twice.
         var offered = new Dictionary<string, HashSet<string>>();
         List<UserAction> open = [.. UserAction.All.Where(action => action.Needs != Needs.TwoSides)];
@@ -115,7 +115,7 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
                 if (!await ActAsync(action.Name) || offered.TryAdd(action.Name, [.. scene.Offered]))
                     continue;
                 offered[action.Name].UnionWith(scene.Offered);
-                if (offered[action.Name].IsSubsetOf(scene.Routes))
+                if (writers.HasFinishedAction && offered[action.Name].IsSubsetOf(scene.Routes))
                     open.Remove(action);
             }
             writers.Tables.UnionWith((await there.TakeAsync(origin: 11)).Select(row => row.Table));

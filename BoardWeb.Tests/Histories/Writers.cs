@@ -22,6 +22,9 @@ internal sealed class Writers(Replica there, Replica here, Scene scene, List<str
     /// <summary>False if only the remote board is used from now on. That saves reading all keys twice after each action.</summary>
     public bool CarriesRows { get; set; } = true;
 
+    /// <summary>False if the last action was refused, or could not go on.</summary>
+    public bool HasFinishedAction { get; private set; }
+
     /// <summary>The running board can still make ids that are higher than the remote ones.</summary>
     public bool ClocksAgree => _clock.Ahead < Uuid7.MaxDrift;
 
@@ -70,9 +73,11 @@ internal sealed class Writers(Replica there, Replica here, Scene scene, List<str
         try
         {
             await action.RunAsync(scene);
+            HasFinishedAction = true;
         }
         catch (NotPossibleException e)
         {
+            HasFinishedAction = false;
             if (log.Count == lines)
                 return null;
             log[^1] += e.Message;
