@@ -30,7 +30,7 @@ public sealed class RightsLoad(RingUnderTest ring, Boards boards, RevokedRights 
 
         async Task<Granted?> TryAsync(Granted one)
         {
-            if (!await IsInForceAsync(one, cancel))
+            if (await AllowsAsync(one, cancel) != true)
                 return one;
             await RevokeAsync(one, cancel);
             return null;
@@ -52,8 +52,9 @@ public sealed class RightsLoad(RingUnderTest ring, Boards boards, RevokedRights 
 
         async Task<string?> FinishAsync(Granted one)
         {
-            if (!await Poll.WithinAsync(timeout, Interval, () => IsInForceAsync(one, cancel), cancel))
-                return $"{one.Right.Name} was granted, but is not in force on {one.Revoker}";
+            bool? answer = null;
+            if (!await Poll.WithinAsync(timeout, Interval, async () => (answer = await AllowsAsync(one, cancel)) == true, cancel))
+                return $"{one.Right.Name} was granted, but {(answer is null ? "gets no answer" : "is not in force")} on {one.Revoker}";
             return await RevokeAsync(one, cancel) is { StatusCode: < HttpStatusCode.InternalServerError } refusal
                 ? $"{one.Right.Name} cannot be revoked: {refusal.Message}"
                 : null;
@@ -81,8 +82,7 @@ public sealed class RightsLoad(RingUnderTest ring, Boards boards, RevokedRights 
         return ledger.SettleAsync(rights, timeout, cancel);
     }
 
-    private async Task<bool> IsInForceAsync(Granted one, CancellationToken cancel) =>
-        await boards.AllowsAsync(one.Revoker, one.Right, cancel) == true;
+    private Task<bool?> AllowsAsync(Granted one, CancellationToken cancel) => boards.AllowsAsync(one.Revoker, one.Right, cancel);
 
     /// <summary>One right through each node.</summary>
     private async Task<List<Granted>> GrantAsync(CancellationToken cancel)
