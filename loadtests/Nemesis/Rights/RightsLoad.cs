@@ -54,7 +54,7 @@ public sealed class RightsLoad(RingUnderTest ring, Boards boards, RevokedRights 
         {
             bool? answer = null;
             if (!await Poll.WithinAsync(timeout, Interval, async () => (answer = await AllowsAsync(one, cancel)) == true, cancel))
-                return $"{one.Right.Name} was granted, but {(answer is null ? "could not be checked" : "is not in force")} on {one.Revoker}";
+                return $"{one.Right.Name} was granted, but {(answer is null ? "cannot be checked" : "is not in force")} on {one.Revoker}";
             return await RevokeAsync(one, cancel) is { StatusCode: < HttpStatusCode.InternalServerError } refusal
                 ? $"{one.Right.Name} cannot be revoked: {refusal.Message}"
                 : null;
