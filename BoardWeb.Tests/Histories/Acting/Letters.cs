@@ -53,7 +53,9 @@ internal sealed class Letters
         using var message = request.Answered is { } letter
             ? from.Reply(letter.Message, text)
             : from.Write(request.Fields["to"].Single(), request.Fields["title"].Single(), text);
-        var (intake, mail) = (node.Service<MailIntake>(), new IncomingMail(message, new(default, DateTimeOffset.UtcNow, 0)));
+        // A reply waits a day for a post that the board lacks, and the twin lacks hidden posts. The answer after that wait counts.
+        var arrived = DateTimeOffset.UtcNow.AddDays(request.Answered is null ? 0 : -2);
+        var (intake, mail) = (node.Service<MailIntake>(), new IncomingMail(message, new(default, arrived, 0)));
         var handled = await InTimeAsync(() => intake.TakeAsync(mail, Inbox, default));
         if (handled is { Outcome: MailResult.Asked, Sender: { } sender })
             handled = await InTimeAsync(() => intake.ConfirmAsync(mail, AskedTopic.Of(mail, sender, mail.Named[0]), sender, default));
