@@ -58,10 +58,13 @@ internal sealed class OpenPages(HistoryBoard board, Person reader) : IAsyncDispo
         ];
         foreach (var (route, listener) in _topics)
         {
-            await listener.UntilAsync(() => listener.Data("post").Exists(post => post.Contains(word)));
+            await listener.UntilAsync(HasLastPost);
+            found.Add(($"{route}, end", HasLastPost() ? "the last post has arrived" : "the stream was refused, or has ended early"));
             var events = listener.Events.Where(item => item.EventType is "post" or "reload" || item.Data == "hello").ToList();
             found.Add(($"{route}, events", Lines(events.Select(item => $"{item.EventType} {item.Data}"))));
             found.Add(($"{route}, ids", Lines(events.Select(item => $"{item.EventType} {item.EventId}"))));
+
+            bool HasLastPost() => listener.Data("post").Exists(post => post.Contains(word));
         }
         return found;
     }
