@@ -53,7 +53,7 @@ internal sealed class Letters
         using var message = request.Answered is { } letter
             ? from.Reply(letter.Message, text)
             : from.Write(request.Fields["to"].Single(), request.Fields["title"].Single(), text);
-        // A reply waits a day for a post that the board lacks, and the twin lacks hidden posts. The answer after that wait counts.
+        // The twin lacks hidden posts, and a reply waits a day for a missing post. Skip the wait: the sender knows that the post exists.
         var arrived = DateTimeOffset.UtcNow.AddDays(request.Answered is null ? 0 : -2);
         var (intake, mail) = (node.Service<MailIntake>(), new IncomingMail(message, new(default, arrived, 0)));
         var handled = await InTimeAsync(() => intake.TakeAsync(mail, Inbox, default));

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
@@ -42,6 +43,22 @@ public sealed class MailIntakeTests(MariaDbStage ring)
         Assert.Equal((MailResult.Limit, false), (early.Outcome, early.MustWait));
         Assert.Contains("You can post again in", early.Answer!.Lead);
         Assert.Contains("And cake.", $"{early.Answer.Items[^1]}");
+    }
+
+    [Fact]
+    public async Task A_reply_to_a_hidden_post_is_refused_at_once_and_one_to_a_missing_post_after_a_day()
+    {
+        var ann = await PersonAsync();
+        var (topic, _, notification) = await NotifyAsync(ann);
+        await CallAsync(HttpMethod.Patch, $"topics/{topic}", new { audience = "moderators" });
+        var hidden = await TakeAsync(ann.Reply(notification, "Tea, please."));
+        Assert.Equal(MailResult.NotAllowed, hidden.Outcome);
+
+        var earlier = DateTimeOffset.UtcNow.AddDays(-2);
+        using var reply = ann.Reply(await HeadersAsync(ann, Guid.CreateVersion7(earlier), Guid.CreateVersion7(earlier)), "And cake.");
+        await Assert.ThrowsAsync<NotArrivedException>(() => TakeAsync(reply, hoursOld: 23));
+        var missing = await TakeAsync(reply, hoursOld: 25);
+        Assert.Equal((hidden.Outcome, hidden.Answer!.Lead), (missing.Outcome, missing.Answer!.Lead));
     }
 
     [Fact]
@@ -220,17 +237,22 @@ public sealed class MailIntakeTests(MariaDbStage ring)
     {
         var topic = await ring.TopicAsync();
         var post = (await CallAsync(HttpMethod.Post, $"topics/{topic}/posts", new { body = "Tea?" })).GetProperty("id").GetGuid();
+        return (topic, post, await HeadersAsync(to, topic, post, inbox));
+    }
+
+    private async Task<MimeMessage> HeadersAsync(Writer to, Guid topic, Guid post, InboxSettings? inbox = null)
+    {
         var mail = new MimeMessage { Subject = "A topic", To = { new MailboxAddress("", to.Address) } };
         var account = (await ring.A.Service<AccountReader>().FindAsync(to.Account.Id, default))!;
         var call = new CallbackMessage(topic, post, null, false, "", "", "", "");
         await ring.A.Service<MailThread>().JoinAsync(mail, account, call, inbox ?? Settings, default);
-        return (topic, post, mail);
+        return mail;
     }
 
-    private async Task<Handled> TakeAsync(MimeMessage message, BoardNode? node = null)
+    private async Task<Handled> TakeAsync(MimeMessage message, BoardNode? node = null, int hoursOld = 0)
     {
         await ring.StepAsync();
-        var mail = new IncomingMail(message, new(default, DateTimeOffset.UtcNow, 0));
+        var mail = new IncomingMail(message, new(default, DateTimeOffset.UtcNow.AddHours(-hoursOld), 0));
         return await (node ?? ring.A).Service<MailIntake>().TakeAsync(mail, Settings, default);
     }
 
