@@ -184,6 +184,7 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
     [Theory, Trait("Run", "all")]
     [InlineData("Ada PUT /api/v1/accounts/$Spike/merge into=Ben")]
     [InlineData("Ada POST /admin/members?person=$Adam&handler=address")]
+    [InlineData("Ada POST /admin/members?handler=export")]
     [InlineData("Ben POST /api/v1/channels/general/topics title=$word&body=$word\nAda POST /u/$Ben?handler=address")]
     [InlineData(
         """

@@ -83,7 +83,8 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
     private static string WithoutLoggedAddresses(Step step, string text) =>
         step
             .Before.Rows.Of("mail_address")
-            .Where(row => step.Actor.Administers && row["address"] != "" && step.Decision("address-shown", row["account_id"]) is not null)
+            .Where(row => step.Actor.Administers && row["address"] != "")
+            .Where(row => (step.Decision("address-shown", row["account_id"]) ?? step.Decision("addresses-exported")) is not null)
             .Aggregate(text, (rest, row) => rest.Replace(row["address"], VisibleRows.Masked(row)["address"], StringComparison.Ordinal));
 
     /// <summary>A refusal names a listed word.</summary>
