@@ -69,7 +69,7 @@ public sealed class MoreReaders(
         {
             if (await access.WasDeletedUnseenAsync(post, actor, cancel))
                 return Refusal.Forbidden(T["ChannelModerators.DeletedUnseen"]);
-            if (history.When(post.State.Deleted!.Id).Any(history.Now.IsPublishedSince))
+            if (history.WasPublishedAfter(post.State.Deleted!.Id))
                 return NoRight;
         }
         Func<TopicReaders, bool> gains = shows || history.Now.HiddenBy is null ? history.Now.Exceeds : history.Now.HasModeratorsBeyond;
@@ -85,7 +85,7 @@ public sealed class MoreReaders(
         if (await decisions.HistoryAsync(subject, DecisionProperty.Review, cancel) is not [.., { Value: Approval.Rejected } rejection])
             return null;
         var history = await access.HistoryAsync(topic, cancel);
-        return history.When(rejection.Id).Any(history.Now.IsPublishedSince) ? NoRight : null;
+        return history.WasPublishedAfter(rejection.Id) ? NoRight : null;
     }
 
     /// <summary>For anything that an undoing by the staff brings back into a topic or a channel: a text, a tag, a ride.</summary>
@@ -234,7 +234,7 @@ public sealed class MoreReaders(
         if (!shows)
             return await GetsModeratorsAsync(topic, channel, cancel) ? NoRight : null;
         var history = await access.HistoryAsync(topic.Id, cancel);
-        return history.When(topic.State[DecisionProperty.Hidden]!.Id).Any(history.Now.IsPublishedSince) ? NoRight : null;
+        return history.WasPublishedAfter(topic.State[DecisionProperty.Hidden]!.Id) ? NoRight : null;
     }
 
     /// <summary>For a hidden topic that is shown again. If nothing was added, its readers only get back what they had.</summary>

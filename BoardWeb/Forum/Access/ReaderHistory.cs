@@ -102,6 +102,14 @@ internal sealed class ReaderHistory(Guid topic, Guid opened, GroupTable groups, 
             ? Replay(_decisions.Select(d => d.Id).Append(row), id => id).Select(step => step.Readers)
             : [At(row)];
 
+    /// <summary>True if all members or guests are readers now, but were not at some time since the row. Each time counts, because what
+    /// is out of sight can still get new words.</summary>
+    public bool WasPublishedAfter(Guid row)
+    {
+        var later = Replay(_decisions.Select(d => d.Id).Where(id => id > row), id => id).Select(step => step.Readers);
+        return When(row).Concat(later).Any(Now.IsPublishedSince);
+    }
+
     /// <summary>As <see cref="TopicReaders.Actual"/>, with the people of that time in the place of their groups, in at most one
     /// list.</summary>
     public ChannelAudience PeopleAt(Guid time)
