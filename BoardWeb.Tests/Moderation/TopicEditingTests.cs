@@ -57,6 +57,36 @@ public sealed class TopicEditingTests(MariaDbStage mariaDb, MySqlStage mysql)
 
     [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
+    public async Task In_an_archived_channel_authors_cannot_change_title_tags_or_answer(string engine)
+    {
+        var stage = StageOn.Of(engine, mariaDb, mysql);
+        using var admin = stage.Admin(stage.A);
+        using var author = stage.A.Client(await stage.MemberAsync($"Author {PageTests.Unique()}"));
+        var slug = $"s-{Guid.NewGuid():N}"[..20];
+        var channel = $"/api/v1/channels/{slug}";
+        (await admin.PostAsJsonAsync("/api/v1/channels", new { slug, title = slug })).EnsureSuccessStatusCode();
+        var opened = await JsonAsync(await author.PostAsJsonAsync($"{channel}/topics", new { title = "Boats", body = "one" }));
+        var topic = $"/api/v1/topics/{opened.GetProperty("id").GetGuid()}";
+        var post = (await JsonAsync(await admin.PostAsJsonAsync($"{topic}/posts", new { body = "two" }))).GetProperty("id").GetGuid();
+        await ChangeAsync(author, "open", HttpStatusCode.OK);
+
+        (await admin.PatchAsJsonAsync(channel, new { archived = true })).EnsureSuccessStatusCode();
+
+        await ChangeAsync(author, "late", HttpStatusCode.Forbidden);
+        await ChangeAsync(admin, "tidy", HttpStatusCode.OK);
+
+        async Task ChangeAsync(HttpClient who, string word, HttpStatusCode expected)
+        {
+            string[] tags = [word + slug[..10]];
+            Assert.Equal(expected, (await who.PatchAsJsonAsync(topic, new { title = word })).StatusCode);
+            Assert.Equal(expected, (await who.PutAsJsonAsync($"{topic}/tags", new { tags })).StatusCode);
+            Assert.Equal(expected, (await who.PutAsJsonAsync($"{topic}/answer", new { post })).StatusCode);
+            Assert.Equal(expected, (await who.DeleteAsync($"{topic}/answer")).StatusCode);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Authors_are_told_what_moderators_did_and_why(string engine)
     {
         var stage = StageOn.Of(engine, mariaDb, mysql);

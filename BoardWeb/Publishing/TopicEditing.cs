@@ -21,7 +21,7 @@ public sealed record TopicChanges(
 );
 
 /// <summary>Changes topics. Moderators can change everything except private conversations, the author of a topic its title.</summary>
-public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, MoreReaders readers, Reports reports)
+public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, MoreReaders readers, Reports reports, TopicLocks locks)
 {
     public static bool MayRename(TopicView topic, ClaimsPrincipal user) =>
         MayChange(topic, user) || (Viewer.Of(user).Owns(topic) && user.WhyBarred(Right.RenameTopic) is null);
@@ -42,6 +42,8 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
         var onlyTitle = wanted is { Locked: null, Pinned: null, Hidden: null, Channel: null, Audience: null, Title: not null };
         if (!MayChange(topic, user) && !(onlyTitle && MayRename(topic, user)))
             return Refusal.Forbidden(T["OnlyModeratorsChangeTopics"]);
+        if (await locks.WhyTopicIsFixedAsync(topic, user, cancel) is { } locked)
+            return Refusal.Forbidden(locked);
         var (changes, question) = await PlanAsync(user, topic, wanted, cancel);
         if (question is { IsQuestion: false })
             return question;

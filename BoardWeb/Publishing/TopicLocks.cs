@@ -18,4 +18,8 @@ public sealed class TopicLocks(TopicReader topics, ChannelReader channels)
         var isLocked = topic.IsLocked && !user.May(Right.WriteWhenLocked, topic);
         return isLocked || channel is { IsArchived: true } ? TopicRules.ClosedReason(topic, channel, user) : null;
     }
+
+    /// <summary>The same for the title, the tags and the answer. Moderators of the channel can still change those.</summary>
+    public async Task<string?> WhyTopicIsFixedAsync(TopicView topic, ClaimsPrincipal user, CancellationToken cancel) =>
+        user.May(Right.ArrangeTopic, topic) ? null : await WhyLockedAsync(topic.Id, user, cancel);
 }

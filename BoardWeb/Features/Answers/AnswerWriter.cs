@@ -13,7 +13,14 @@ using Dapper;
 namespace Connect.BoardWeb.Features.Answers;
 
 /// <summary>Accepts an answer, and takes that back. Pages and the API share these rules.</summary>
-public sealed class AnswerWriter(BoardDatabase database, ChangeFeed feed, AnswerReader answers, PostReader posts, WriteBatcher writes)
+public sealed class AnswerWriter(
+    BoardDatabase database,
+    ChangeFeed feed,
+    AnswerReader answers,
+    PostReader posts,
+    WriteBatcher writes,
+    TopicLocks locks
+)
 {
     /// <summary>It is shown only while the post is the answer.</summary>
     internal static readonly GroupedNotice Notice = new("accepted", AnswerTable.Declaration, AnswerTable.IsAccepted, (by, _) =>
@@ -35,6 +42,8 @@ public sealed class AnswerWriter(BoardDatabase database, ChangeFeed feed, Answer
     {
         if (WhyNot(topic, user) is { } refusal)
             return refusal;
+        if (await locks.WhyTopicIsFixedAsync(topic, user, cancel) is { } locked)
+            return Refusal.Forbidden(locked);
         if (writes.WhyNotWritable(AnswerTable.Declaration.Step) is { } why)
             throw new NodeBusyException(why);
         var post = id is { } wanted ? await posts.FindAsync(wanted, user, cancel) : null;

@@ -13,7 +13,8 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.Tags;
 
 /// <summary>Gives tags to new and existing topics. Pages and the API share these rules.</summary>
-public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPolicy review, WriteBatcher writes) : ITopicField
+public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPolicy review, WriteBatcher writes, TopicLocks locks)
+    : ITopicField
 {
     /// <summary>The name of the field in forms and in the API.</summary>
     public const string Field = "tags";
@@ -58,6 +59,8 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
     {
         if (WhyNot(topic, user) is { } refusal)
             return refusal;
+        if (await locks.WhyTopicIsFixedAsync(topic, user, cancel) is { } locked)
+            return Refusal.Forbidden(locked);
         if (writes.WhyNotWritable(CoreTables.TopicTag.Step) is { } why)
             throw new NodeBusyException(why);
         var known = await SharedWithAsync(topic.Channel, user, cancel);
