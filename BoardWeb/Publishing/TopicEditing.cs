@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
@@ -25,6 +26,10 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
 {
     public static bool MayRename(TopicView topic, ClaimsPrincipal user) =>
         MayChange(topic, user) || (Viewer.Of(user).Owns(topic) && user.WhyBarred(Right.RenameTopic) is null);
+
+    /// <summary>For links: in an archived channel, <see cref="TopicLocks"/> would refuse the author.</summary>
+    public static bool MayRename(TopicView topic, ChannelView? channel, ClaimsPrincipal user) =>
+        channel is { IsArchived: true } ? MayChange(topic, user) : MayRename(topic, user);
 
     public static bool MayChange(TopicView topic, ClaimsPrincipal user) => user.May(Right.ArrangeTopic, topic) && !topic.IsConversation;
 

@@ -19,7 +19,9 @@ public sealed class TopicLocks(TopicReader topics, ChannelReader channels)
         return isLocked || channel is { IsArchived: true } ? TopicRules.ClosedReason(topic, channel, user) : null;
     }
 
-    /// <summary>The same for the title, the tags and the answer. Moderators of the channel can still change those.</summary>
+    /// <summary>In an archived channel, only moderators, also those of the channel, change a title, tags or an answer.</summary>
     public async Task<string?> WhyTopicIsFixedAsync(TopicView topic, ClaimsPrincipal user, CancellationToken cancel) =>
-        user.May(Right.ArrangeTopic, topic) ? null : await WhyLockedAsync(topic.Id, user, cancel);
+        !user.May(Right.ArrangeTopic, topic) && await channels.FindToWriteAsync(topic.Channel, user, cancel) is { IsArchived: true } channel
+            ? TopicRules.WhyFrozen(channel, user)
+            : null;
 }

@@ -7,6 +7,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Code;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Features.Answers;
@@ -29,6 +30,7 @@ internal sealed class AnswerMarks(
     AnswerReader answers,
     TopicReader topics,
     TopicDirectory directory,
+    TopicLocks locks,
     IgnoredPeople ignoring,
     CodeColors colors,
     Versions versions,
@@ -106,7 +108,8 @@ internal sealed class AnswerMarks(
     private async Task<bool> AsksAsync(Guid id, ClaimsPrincipal reader, CancellationToken cancel) =>
         await topics.FindToWriteAsync(id, reader, cancel) is { } topic
         && topic.Title.AsSpan().ContainsAny(QuestionMarks)
-        && AnswerWriter.WhyNot(topic, reader) is null;
+        && AnswerWriter.WhyNot(topic, reader) is null
+        && await locks.WhyTopicIsFixedAsync(topic, reader, cancel) is null;
 
     private async Task<AnswerPreview?> PreviewAsync(
         Guid topic,

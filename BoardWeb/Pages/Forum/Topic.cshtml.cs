@@ -218,7 +218,7 @@ public sealed class TopicModel(
             ReadWithoutScripts,
             PlaceOfUnread,
             Composer,
-            TopicEditing.MayRename(Shown.Topic, User),
+            TopicEditing.MayRename(Shown.Topic, Shown.Channel, User),
             TopicEditing.MayChange(Shown.Topic, User)
         );
         return await services.GetRequiredService<MemberParts>().ShapeAsync(this, key, SeenAttribute, Keeper?.OwnHtml(HttpContext) ?? "");
