@@ -206,6 +206,17 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_proven_merge_may_join_the_conversations_of_the_other_account()
+    {
+        var (_, player) = await BeginAsync("");
+
+        await player.PlayAsync(Attempt.Parse("Max,proves POST /api/v1/account/merge name=$Ben:name&password=$password"));
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+        Assert.Contains("participant", Report(1, player.Judge), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_change_without_the_right_is_found()
     {

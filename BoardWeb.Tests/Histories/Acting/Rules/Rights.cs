@@ -71,7 +71,7 @@ internal sealed partial class Rights(Step step)
             "edit_parent" => step.Creates("post_revision", row["id"]),
             "topic_template" => Me.Administers,
             "idea_vote" => Me.Writes && (row["given"] == "0" || VotesFor(row["topic_id"])),
-            "participant" => ChangesParticipant(row),
+            "participant" => ChangesParticipant(row) || JoinsByMerge(row),
             "topic_tag" or "accepted_answer" => step.Creates("topic", row["topic_id"]) || Renames(Rows.Find("topic", row["topic_id"])),
             "event_answer" => row["answer"] == "none"
                 ? Me.Writes && Me.Sees(PostOf(row))
@@ -243,6 +243,12 @@ internal sealed partial class Rights(Step step)
             _ => isIn || step.Creates("topic", topic),
         };
     }
+
+    /// <summary>A proven merge adds the person to the conversations of their other account.</summary>
+    private bool JoinsByMerge(Row row) =>
+        (row["account_id"], row["present"]) == (Me.Account, "1")
+        && step.Decision("account-claimed", row["author_id"]) is not null
+        && State.AsMember(row["author_id"]).Keys.Contains(row["topic_id"]);
 
     private bool StartsIn(string channel) =>
         Me.Writes
