@@ -85,7 +85,10 @@ public sealed class MoreReaders(
         if (await decisions.HistoryAsync(subject, DecisionProperty.Review, cancel) is not [.., { Value: Approval.Rejected } rejection])
             return null;
         var history = await access.HistoryAsync(topic, cancel);
-        return history.WasPublishedAfter(rejection.Id) ? NoRight : null;
+        // A rejected post cannot be edited, but a rejected topic can get a new title.
+        var isPublished =
+            subject == topic ? history.WasPublishedAfter(rejection.Id) : history.When(rejection.Id).Any(history.Now.IsPublishedSince);
+        return isPublished ? NoRight : null;
     }
 
     /// <summary>For anything that an undoing by the staff brings back into a topic or a channel: a text, a tag, a ride.</summary>
