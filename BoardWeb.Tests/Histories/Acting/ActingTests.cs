@@ -209,12 +209,12 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
     [Fact, Trait("Run", "all")]
     public async Task A_proven_merge_may_join_the_conversations_of_the_other_account()
     {
-        var (_, player) = await BeginAsync("");
+        var (_, player) = await BeginAsync("Ann POST /new-message to=$member:name&title=$word&body=$word");
 
-        await player.PlayAsync(Attempt.Parse("Max,proves POST /api/v1/account/merge name=$Ben:name&password=$password"));
+        await player.PlayAsync(Attempt.Parse("Max,proves POST /api/v1/account/merge name=$member:name&password=$password"));
 
         Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
-        Assert.Contains("participant", Report(1, player.Judge), StringComparison.Ordinal);
+        Assert.Contains("account-claimed attention participant", Report(1, player.Judge), StringComparison.Ordinal);
     }
 
     [Fact]
