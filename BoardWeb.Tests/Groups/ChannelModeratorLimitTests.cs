@@ -191,6 +191,32 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         await _ann.CallAsync($"PATCH topics/{topic}", new { locked = true });
     }
 
+    [Fact]
+    public async Task They_still_rename_topics_in_an_archived_channel_where_authors_get_no_links_for_changes()
+    {
+        using var bob = await Reader.NewAsync(stage);
+        var topic = await bob.OpenAsync(_own);
+        var reply = await _ann.PostAsync(topic);
+        await _ann.Api.ExpectAsync(200, $"PATCH topics/{topic}", "{'title':'Which tea?'}");
+        await stage.AdminAsync($"PUT topics/{topic}/tags", "{'tags':['old-teas']}");
+        await ExpectLinksAsync(true);
+
+        await stage.AdminAsync($"PATCH channels/{_own}", "{'archived':true}");
+
+        await ExpectLinksAsync(false);
+        Assert.True(await _ann.SeesAsync($"/t/{topic}", ".head a[href$='/settings']"));
+        await _ann.Api.ExpectAsync(200, $"PATCH topics/{topic}", "{'title':'Tidied'}");
+
+        async Task ExpectLinksAsync(bool shown)
+        {
+            await stage.A.StepAsync();
+            Assert.Equal(shown, await bob.SeesAsync($"/t/{topic}", ".head a[href$='/settings']"));
+            Assert.Equal(shown, await bob.SeesAsync($"/t/{topic}", "a[href^='/topic-tags/']"));
+            Assert.Equal(shown, await bob.SeesAsync($"/t/{topic}", ".accept-answer"));
+            Assert.Equal(shown, await bob.SeesAsync($"/p/{reply}", "form#answer"));
+        }
+    }
+
     [Theory]
     [InlineData("PATCH", "", "{'title':'For the crew'}")]
     [InlineData("POST", "/posts", "{'body':'For the crew'}")]
