@@ -217,6 +217,26 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         Assert.Contains("account-claimed attention participant", Report(1, player.Judge), StringComparison.Ordinal);
     }
 
+    /// <summary>Carl moderates both channels, so the post gets no further reader until he shows the topic.</summary>
+    [Fact]
+    public async Task Restoring_a_private_post_in_a_hidden_public_topic_asks_because_a_channel_moderator_can_show_it()
+    {
+        var (_, player) = await BeginAsync(
+            """
+            Ann POST /api/v1/channels/club/topics title=$word&body=$word
+            Ben POST /api/v1/topics/$topic/posts body=$word
+            Max DELETE /api/v1/posts/$post
+            Max PATCH /api/v1/topics/$topic channel=general
+            Max PATCH /api/v1/topics/$topic hidden=true
+            Max POST /p/$deleted?handler=restore
+            Carl POST /t/$topic/settings part=row&hidden=false
+            """
+        );
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+        Assert.Matches("handler=restore.* -> 422 Allow more readers", Report(1, player.Judge));
+    }
+
     [Fact]
     public async Task A_change_without_the_right_is_found()
     {

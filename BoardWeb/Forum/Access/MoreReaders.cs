@@ -61,7 +61,7 @@ public sealed class MoreReaders(
             : new(Audience.Moderators);
 
     /// <summary>For deleted posts of one topic. Their authors can always agree.</summary>
-    /// <param name="shows">The same write shows the topic. Otherwise only the moderators of a hidden one count.</param>
+    /// <param name="shows">The same write shows the topic.</param>
     public async Task<Refusal?> OfRestoredAsync(Viewer actor, IReadOnlyList<PostView> posts, bool shows, CancellationToken cancel)
     {
         var history = await access.HistoryAsync(posts[0].Topic, cancel);
@@ -72,7 +72,7 @@ public sealed class MoreReaders(
             if (history.When(post.State.Deleted!.Id).Any(history.Now.IsPublishedSince))
                 return NoRight;
         }
-        Func<TopicReaders, bool> gains = shows || history.Now.HiddenBy is null ? history.Now.Exceeds : history.Now.HasModeratorsBeyond;
+        Func<TopicReaders, bool> gains = shows || history.Now.HiddenBy is null ? history.Now.Exceeds : history.Now.ExceedsWhileHidden;
         return posts.SelectMany(post => history.When(post.State.Deleted!.Id)).Any(gains)
             ? await OfOpenedAsync(posts[0].Topic, actor, cancel)
             : null;

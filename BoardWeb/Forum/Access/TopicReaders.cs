@@ -18,8 +18,11 @@ internal sealed record TopicReaders(Guid Channel, ChannelAudience IfShown, Chann
     /// <summary>Those further readers are all members, or guests. People who were admitted by name or group do not count.</summary>
     public bool IsPublishedSince(TopicReaders then) => IsPublished(then.IfShown, IfShown) || IsPublished(then.Reach, Reach);
 
-    /// <summary>It is hidden, and the moderators of its channel can include somebody who was no reader then.</summary>
-    public bool HasModeratorsBeyond(TopicReaders then) => Actual.Lists?.All(list => list.Count > 0) == true && Actual.Exceeds(then.Reach);
+    /// <summary>For a hidden topic. The moderators of its channel can include somebody who was no reader then. Or they could publish what
+    /// was private then, because they may show a topic that was opened before it was hidden.</summary>
+    public bool ExceedsWhileHidden(TopicReaders then) =>
+        (Actual.Lists?.All(list => list.Count > 0) == true && Actual.Exceeds(then.Reach))
+        || (then.HiddenBy != HiddenBy && IsPublishedSince(then));
 
     /// <summary>What was taken away then would get further readers, at the latest when the topic is shown. If the same decision still
     /// hides it, that is left to the question for showing it.</summary>
