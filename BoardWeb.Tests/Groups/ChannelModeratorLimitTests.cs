@@ -221,7 +221,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
     [InlineData("PATCH", "", "{'title':'For the crew'}")]
     [InlineData("POST", "/posts", "{'body':'For the crew'}")]
     [InlineData("PUT", "/tags", "{'tags':['for-the-crew']}")]
-    public async Task They_show_no_topic_that_got_private_words_while_it_was_hidden(string method, string path, string words)
+    public async Task They_show_no_topic_that_was_private_for_a_time_while_it_was_hidden(string method, string path, string words)
     {
         var crew = await stage.ChannelWithAsync($"'parent':'{_own}','audience':'people','people':['{_ann.Name}']");
         var (topic, unchanged) = (await stage.TopicInAsync(_own), await stage.TopicInAsync(_own));
@@ -234,7 +234,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         await stage.AdminAsync($"{method} topics/{topic}{path}", words);
         await stage.AdminAsync($"PATCH channels/{crew}", "{'audience':'everybody'}");
 
-        await _ann.Api.ExpectAsync(200, $"PATCH topics/{unchanged}", "{'hidden':false}");
+        await _ann.Api.ExpectAsync(403, $"PATCH topics/{unchanged}", "{'hidden':false}");
         await _ann.Api.ExpectAsync(403, $"PATCH topics/{topic}", "{'hidden':false}");
         await _ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'show','ids':['{topic}'],{Allow}}}");
         await _ann.Api.ExpectAsync(403, $"POST topics/{topic}/move", $"{{'title':'Split','channel':'{_own}',{Allow}}}");

@@ -236,23 +236,21 @@ public sealed class MoreReaders(
             return null;
         if (!shows)
             return await GetsModeratorsAsync(topic, channel, cancel) ? NoRight : null;
-        var (history, since) = (await access.HistoryAsync(topic.Id, cancel), topic.State[DecisionProperty.Hidden]!.Id);
-        if (history.When(since).Any(history.Now.IsPublishedSince))
-            return NoRight;
-        return history.WasPublishedAfter(since) && await HasWordsAfterAsync(topic, since, cancel) ? NoRight : null;
+        var history = await access.HistoryAsync(topic.Id, cancel);
+        return history.WasPublishedAfter(topic.State[DecisionProperty.Hidden]!.Id) ? NoRight : null;
     }
 
     /// <summary>For a hidden topic that is shown again. If nothing was added, its readers only get back what they had.</summary>
     private async Task<Refusal?> OfHiddenAsync(TopicView topic, CancellationToken cancel)
     {
         var since = topic.State[DecisionProperty.Hidden]!.Id;
-        var isChanged = await HasWordsAfterAsync(topic, since, cancel) || await WasOpenedAsync(topic.Id, since, cancel);
+        var isChanged =
+            topic.State[DecisionProperty.Title]?.Id > since
+            || await WasOpenedAsync(topic.Id, since, cancel)
+            || await HasRowsAfterAsync(topic.Id, since, cancel);
         var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
         return isChanged ? Of(new(Audience.Moderators), readers, T["MoreReadersOfHidden", topic.Title]) : null;
     }
-
-    private async Task<bool> HasWordsAfterAsync(TopicView topic, Guid since, CancellationToken cancel) =>
-        topic.State[DecisionProperty.Title]?.Id > since || await HasRowsAfterAsync(topic.Id, since, cancel);
 
     /// <summary>The moderators of the new channel get a hidden topic and deleted posts. Held posts and reports do not follow.</summary>
     private async Task<Refusal?> OfModeratorsAsync(TopicView topic, Guid channel, CancellationToken cancel)

@@ -24,9 +24,9 @@ internal sealed record NewReaders
             else if (FaultOf(step, placed, past) is { } fault)
                 faults.Add($"{fault}: {placed.Word} in {placed.Row}");
             var agreed = IsRestoredWithConsent(step, placed) ? WithoutRemovals(step.After, placed) : placed.Shown;
-            // The question for a restored post is about all readers of its topic, also if that is hidden.
-            var isPost = IsRestoredWithConsent(step, placed) && step.Rows.Exists(row => row["kind"] == "restore");
-            var place = isPost ? placed.Place : agreed;
+            // The question for a restored post or file is about all readers of its topic, also if that is hidden.
+            var isAsked = IsRestoredWithConsent(step, placed) && step.Rows.Exists(row => RestoredBy(row) == placed.Row["id"]);
+            var place = isAsked ? placed.Place : agreed;
             _past = _past.SetItem(placed.Word, new(With(past.Shown, placed.Shown, agreed), With(past.Places, placed.Shown, place)));
         }
         return faults;
