@@ -238,6 +238,23 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
     }
 
     [Fact]
+    public async Task Cancelling_the_ride_of_another_is_found_and_a_seat_needs_no_right_to_start()
+    {
+        var (board, player) = await BeginAsync(
+            """
+            Ada PATCH /api/v1/channels/lifts start={"audience":"moderators"}
+            Ben PUT /api/v1/channels/lifts/rides/$ride/seat
+            Ada PATCH /api/v1/channels/lifts start={"audience":"everybody"}
+            """
+        );
+        board.Distort = request => request with { Sender = board.Credentials[1] };
+
+        await player.PlayAsync(Attempt.Parse("Ben DELETE /api/v1/channels/lifts/rides/$ride"));
+
+        Assert.Matches("may not write document.*cancel", Assert.Single(player.Judge.Findings));
+    }
+
+    [Fact]
     public async Task A_change_without_the_right_is_found()
     {
         var (board, player) = await BeginAsync("Ann POST /api/v1/channels/general/topics title=$word&body=$word");

@@ -321,7 +321,7 @@ internal sealed partial class Rights(Step step)
     private bool ChangesDocument(Row row)
     {
         var (collection, key) = (row["collection"], row["doc_key"]);
-        var first = State.Document(collection, key.Split(':', '~').MaxBy(part => part.Length)!);
+        var first = State.Document(collection, key.Split(':')[0].Split('~').MaxBy(part => part.Length)!);
         var action = row["body"] == "" ? "" : $"{JsonNode.Parse(row["body"])!["action"]}";
         return Me.Administers
             || Closes(Me.Account)
