@@ -331,10 +331,22 @@ internal sealed partial class Rights(Step step)
                 ["gallery" or "rides", var channel] when Me.Writes && key != "" && State.OfChannel(channel).Includes(Me.Reader) => first
                     is null
                     ? StartsIn(channel)
-                    : action is "join" or "leave" || (action != "erase" && (Me.Owns(first) || Me.IsStaff)),
+                    : ChangesItem(first, channel, action),
                 _ => false,
             };
     }
+
+    /// <summary>For an existing ride or picture. Changes of pictures have no action.</summary>
+    private bool ChangesItem(Row item, string channel, string action) =>
+        !State.Has(channel, "deleted")
+        && (Me.IsStaff || !State.Has(channel, "archived"))
+        && action switch
+        {
+            "join" or "leave" => true,
+            "erase" => false,
+            "edit" => Me.Owns(item),
+            _ => Me.Owns(item) || Me.IsStaff,
+        };
 
     private Audience WritersOf(string collection) =>
         $"{JsonNode.Parse(State.Document("board:collections", collection)?["body"] ?? "{}")!["writers"]}"
