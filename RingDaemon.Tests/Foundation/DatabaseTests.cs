@@ -20,9 +20,13 @@ public sealed class DatabaseTests(TestServers servers)
         using var server = await servers.StartAsync(Engine.MariaDB);
         using var database = new Database(server, server.Accounts.Board, TestServer.Schema, tls: false, maxThreads: 1) { MayRepeat = true };
         Task<long> IdAsync() => database.RunAsync(c => c.ExecuteScalar<long>("SELECT CONNECTION_ID()"), Long);
-        Task IdleAsync() => Eventually.IsTrueAsync(() => Task.FromResult(database.Silence > TimeSpan.FromMilliseconds(500)));
+        var sinceCall = Stopwatch.StartNew();
+        // A call returns before its answer is noted, so the silence can still be that from before the call.
+        bool IsIdle() => database.Silence is { TotalMilliseconds: > 500 } silence && silence <= sinceCall.Elapsed;
+        Task IdleAsync() => Eventually.IsTrueAsync(() => Task.FromResult(IsIdle()));
         var id = await IdAsync();
         await IdleAsync();
+        sinceCall.Restart();
         var pings = await database.RunAsync(c => c.QuerySingle<(string, string)>("SHOW SESSION STATUS LIKE 'Com_admin_commands'"), Long);
         Assert.Equal("0", pings.Item2);
         await server.AdminAsync($"KILL {id}");
