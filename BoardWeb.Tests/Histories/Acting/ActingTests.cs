@@ -247,7 +247,8 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
             Ada PATCH /api/v1/channels/lifts start={"audience":"everybody"}
             """
         );
-        board.Distort = request => request with { Sender = board.Credentials[1] };
+        var ofDriver = await player.TryAsync(Attempt.Parse("Ann PATCH /api/v1/channels/lifts/rides/$ride note=$word")[0]);
+        board.Distort = request => request with { Sender = ofDriver!.Request.Sender };
 
         await player.PlayAsync(Attempt.Parse("Ben DELETE /api/v1/channels/lifts/rides/$ride"));
 
