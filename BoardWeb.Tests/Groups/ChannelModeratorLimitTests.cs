@@ -192,7 +192,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
     }
 
     [Fact]
-    public async Task They_still_rename_topics_in_an_archived_channel_where_authors_get_no_links_for_changes()
+    public async Task They_still_rename_topics_in_an_archived_channel_where_authors_get_no_links_or_forms()
     {
         using var bob = await Reader.NewAsync(stage);
         var topic = await bob.OpenAsync(_own);
@@ -205,6 +205,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
 
         await ExpectLinksAsync(false);
         Assert.True(await _ann.SeesAsync($"/t/{topic}", ".head a[href$='/settings']"));
+        await ExpectFormsAsync(_ann, true);
         await _ann.Api.ExpectAsync(200, $"PATCH topics/{topic}", "{'title':'Tidied'}");
 
         async Task ExpectLinksAsync(bool shown)
@@ -214,6 +215,19 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
             Assert.Equal(shown, await bob.SeesAsync($"/t/{topic}", "a[href^='/topic-tags/']"));
             Assert.Equal(shown, await bob.SeesAsync($"/t/{topic}", ".accept-answer"));
             Assert.Equal(shown, await bob.SeesAsync($"/p/{reply}", "form#answer"));
+            await ExpectFormsAsync(bob, shown);
+        }
+
+        async Task ExpectFormsAsync(Reader who, bool shown)
+        {
+            Assert.Equal(shown, await who.SeesAsync($"/t/{topic}/settings", "a[href^='/topic-tags/']"));
+            foreach (var (path, input) in new[] { ($"/t/{topic}/settings", "Title"), ($"/topic-tags/{topic}", "tags") })
+            {
+                var page = await who.Browser.GoAsync(path);
+                Assert.Equal(HttpStatusCode.OK, who.Browser.Status);
+                Assert.Equal(shown, page.QuerySelector($"form [name='{input}']") is not null);
+                Assert.Equal(!shown, page.Body!.TextContent.Contains("This channel is archived.", StringComparison.Ordinal));
+            }
         }
     }
 
