@@ -163,6 +163,27 @@ public sealed class RewindTests(MariaDbStage ring)
         Assert.Equal(["About Tea", "", "Fine"], await BodiesAsync(sam, topic));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_own_post_in_a_deleted_selection_stays_deleted_and_the_others_return(bool isMoved)
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        var ((topic, _), (other, _)) = (await ada.TopicAsync("general", "Tea"), await ada.TopicAsync("general", "Coffee"));
+        Guid[] posts = [await mona.ReplyAsync(topic, "Regret"), await ada.ReplyAsync(topic, "Fine")];
+        if (isMoved)
+            await mona.CallAsync($"POST topics/{topic}/move", new { to = other, posts });
+        var ids = (await mona.ListAsync($"topics/{(isMoved ? other : topic)}/posts", "id")).Skip(1);
+        await mona.CallAsync("POST decisions", new { action = "delete", ids });
+
+        Assert.Contains("their own", Assert.Single((await PreviewAsync(ada, mona)).QuerySelectorAll("#impossible li")).TextContent);
+        Assert.Null((await ada.Browser.SendAsync("#rewind")).QuerySelector("#rewind, [role=alert]"));
+
+        Assert.Equal(["About Tea", "Fine"], (await BodiesAsync(ada, topic)).Where(body => body.Length > 0));
+        Assert.Equal(["About Coffee"], (await BodiesAsync(ada, other)).Where(body => body.Length > 0));
+    }
+
     [Theory, Trait("Run", "all")]
     [InlineData(null, "disputed")]
     [InlineData("ada", "waiting")]

@@ -43,7 +43,7 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
     private static bool IsOfMove(Decision entry) =>
         entry.Kind?.Undo == Undo.Move || (entry.Property == DecisionProperty.Hidden && IdMarks.IsDerived(entry.Id));
 
-    /// <summary>A post that the person has deleted is restored in an earlier stage.</summary>
+    /// <summary>A post that the person has deleted is restored in an earlier stage, unless it is their own.</summary>
     private static (UndoState State, Guid? By) OutcomeOf(UndoScope scope, List<PostView> path)
     {
         if (path[^1].Topic == path[0].Topic)
@@ -52,6 +52,8 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
         var later = ends.LastOrDefault(r => !scope.ValueOf(r.Id, r.ById, "").IsRewound);
         if (path[^1].IsErased)
             return (UndoState.Impossible, null);
+        if (path[^1].IsDeletedByAuthor)
+            return (UndoState.Replaced, path[^1].AuthorId);
         return later is null ? (UndoState.Possible, null) : (UndoState.Replaced, later.ById);
     }
 

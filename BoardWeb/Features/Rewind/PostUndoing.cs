@@ -49,7 +49,14 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
                     choices.FindAll(choice => family.Contains(choice.Subject) && choice.Property == PostKinds.Withdrawn)
                 );
                 Reversal?[] all = [OfText(scope, post, history, originals[own[0].Subject]), OfDeletion(scope, post, history)];
-                changed.AddRange(all.Concat(OfVersions(scope, post, history)).OfType<Reversal>().Select(undo => (post, undo)));
+                foreach (var undo in all.Concat(OfVersions(scope, post, history)).OfType<Reversal>())
+                {
+                    // The log also has the own posts of a selection.
+                    if (undo is { Property: RevisionKind.Delete, State: UndoState.Possible } && post.IsDeletedByAuthor)
+                        steps.Add(new(UndoState.Impossible, undo.Target, undo.Entries) { Note = T["Rewind.Not.Own"] });
+                    else
+                        changed.Add((post, undo));
+                }
             }
         }
         // One question for each topic. The text of a post returns together with the post, so nobody reads the other one in between.
