@@ -184,6 +184,33 @@ public sealed class RewindTests(MariaDbStage ring)
         Assert.Equal(["About Coffee"], (await BodiesAsync(ada, other)).Where(body => body.Length > 0));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_moved_and_deleted_post_stays_so_if_its_author_deletes_it_in_a_selection_or_after_restoring_it(bool selects)
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        var ((topic, _), (other, _)) = (await ada.TopicAsync("general", "Tea"), await ada.TopicAsync("general", "Coffee"));
+        await mona.CallAsync($"POST topics/{topic}/move", new { to = other, posts = new[] { await ada.ReplyAsync(topic, "Regret") } });
+        var post = (await ada.ListAsync($"topics/{other}/posts", "id"))[1];
+        var selection = new { action = "delete", ids = new[] { post } };
+        var deletion = await mona.CallAsync("POST decisions", selection);
+        if (selects)
+            await ada.CallAsync("POST decisions", selection);
+        else
+        {
+            await ada.CallAsync($"POST posts/{post}/restore");
+            await ada.CallAsync($"DELETE posts/{post}");
+        }
+
+        await mona.CallAsync("POST decisions/undo", new { decisions = deletion["decisions"] });
+
+        Assert.Equal(["About Coffee", ""], await BodiesAsync(mona, other));
+        var preview = await PreviewAsync(ada, mona);
+        Assert.Equal((0, 2), (preview.QuerySelectorAll("#possible li").Length, preview.QuerySelectorAll("#replaced li").Length));
+    }
+
     [Theory, Trait("Run", "all")]
     [InlineData(null, "disputed")]
     [InlineData("ada", "waiting")]

@@ -108,7 +108,11 @@ public sealed class DecisionUndoing(
                     await plan.BringsBackAsync(place, decision.Id, cancel);
             }
             else if (property == DecisionProperty.Post && ofPosts.TryGetValue(subject, out var post))
-                plan.TrySetDeleted(post, decision.Value == RevisionKind.Restore, user, reason);
+            {
+                // A later deletion by its author replaces the entry, although it is not in the log.
+                if (!post.IsDeletedByAuthor || post.State.Deleted!.ById == decision.ById)
+                    plan.TrySetDeleted(post, decision.Value == RevisionKind.Restore, user, reason);
+            }
             else if (await FindAsync(subject) is { } topic && topic.Id == subject && TopicEditing.MayChange(topic, user))
                 await plan.ChangeAsync(user, topic, await OppositeAsync(decision, before, cancel), cancel);
         }

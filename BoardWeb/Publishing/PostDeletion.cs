@@ -16,9 +16,8 @@ public sealed class PostDeletion(WriteBatcher writes, TopicLocks locks, Reports 
     {
         if (Refusal.OfFields(("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;
-        var isOwn = Identity.AccountOf(user) == post.AuthorId;
-        if (isOwn && post is { IsErased: false, State.Deleted: { IsMoveAway: false } earlier } && earlier.ById != post.AuthorId)
-            return await withdrawals.RecordAsync(user, post.Id, earlier.Id);
+        if (PostPermissions.MayWithdraw(post, user))
+            return await withdrawals.RecordAsync(user, post.Id, post.State.Deleted!.Id);
         if (post.IsDeleted)
             return await writes.WriteAsync(Write.Nothing);
         return PostPermissions.MayDelete(post, user)

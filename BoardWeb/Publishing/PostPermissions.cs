@@ -35,6 +35,12 @@ public static class PostPermissions
 
     public static bool MayDelete(PostView post, ClaimsPrincipal user) => !post.IsDeleted && user.May(Right.DeletePost, post);
 
+    /// <summary>It is the user's own post, and somebody else has deleted it.</summary>
+    public static bool MayWithdraw(PostView post, ClaimsPrincipal user) =>
+        Identity.AccountOf(user) == post.AuthorId
+        && post is { IsErased: false, State.Deleted: { IsMoveAway: false } deletion }
+        && deletion.ById != post.AuthorId;
+
     /// <summary>Authors can restore only what they deleted themselves. A moved post has to be moved back.</summary>
     public static bool MayRestore(PostView post, ClaimsPrincipal user) =>
         !post.IsErased

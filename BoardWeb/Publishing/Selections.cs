@@ -5,6 +5,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Publishing;
 
@@ -54,6 +55,7 @@ public sealed class Selections(
     PostReview review,
     AccountReader accounts,
     DecisionWriter writer,
+    Withdrawals withdrawals,
     TimeProvider time
 )
 {
@@ -123,6 +125,8 @@ public sealed class Selections(
         var (found, deletes) = (await ModeratedAsync(ids, user, cancel), selection.Action == SelectionAction.Delete);
         foreach (var post in found.Values)
             plan.TrySetDeleted(post, deletes, user, selection.Reason);
+        foreach (var post in found.Values.Where(post => deletes && PostPermissions.MayWithdraw(post, user)))
+            plan.Changes.AddRange(await withdrawals.PlanAsync(post.Id, post.State.Deleted!.Id));
         if (deletes)
             plan.Close(await reports.OpenAmongAsync(found.Keys, user, cancel));
         return Missing(ids, found.Keys);

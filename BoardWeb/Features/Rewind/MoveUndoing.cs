@@ -10,7 +10,8 @@ using Connect.Node.Decisions;
 namespace Connect.BoardWeb.Features.Rewind;
 
 /// <summary>Splits and merges: the posts are moved back. Replies that were written at their new place stay there.</summary>
-internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMoving moving, MoreReaders readers) : IUndoRule
+internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMoving moving, MoreReaders readers, Withdrawals withdrawals)
+    : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
@@ -21,11 +22,15 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
         var paths = await PostPaths.ReadAsync(posts, moved, scope.User, cancel);
         // A post that was moved several times returns to its first place.
         var first = moved.Where(paths.ContainsKey).Select(id => paths[id]).DistinctBy(path => path[^1].Id).ToLookup(path => path[0].Topic);
+        var withdrawn = new HashSet<Guid>();
+        foreach (var post in first.SelectMany(same => same, (_, path) => path[^1]))
+            if (post.State.Deleted is { } deletion && await withdrawals.ExistsAsync(post.Id, deletion.Id, cancel))
+                withdrawn.Add(post.Id);
         var steps = new List<UndoStep>();
         foreach (var ofTopic in entries)
         {
             var target = $"{ofTopic.Key} {string.Join(' ', first[ofTopic.Key].Select(path => path[0].Id))}";
-            var outcomes = first[ofTopic.Key].GroupBy(path => OutcomeOf(scope, path), path => path[^1]).ToList();
+            var outcomes = first[ofTopic.Key].GroupBy(path => OutcomeOf(scope, path, withdrawn), path => path[^1]).ToList();
             steps.AddRange(
                 outcomes.Select(same => new UndoStep(same.Key.State, target, [.. ofTopic])
                 {
@@ -43,8 +48,8 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
     private static bool IsOfMove(Decision entry) =>
         entry.Kind?.Undo == Undo.Move || (entry.Property == DecisionProperty.Hidden && IdMarks.IsDerived(entry.Id));
 
-    /// <summary>A post that the person has deleted is restored in an earlier stage, unless it is their own.</summary>
-    private static (UndoState State, Guid? By) OutcomeOf(UndoScope scope, List<PostView> path)
+    /// <summary>A post that the person has deleted is restored in an earlier stage, unless its author has deleted it.</summary>
+    private static (UndoState State, Guid? By) OutcomeOf(UndoScope scope, List<PostView> path, HashSet<Guid> withdrawn)
     {
         if (path[^1].Topic == path[0].Topic)
             return (UndoState.Unchanged, null);
@@ -52,7 +57,7 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
         var later = ends.LastOrDefault(r => !scope.ValueOf(r.Id, r.ById, "").IsRewound);
         if (path[^1].IsErased)
             return (UndoState.Impossible, null);
-        if (path[^1].IsDeletedByAuthor)
+        if (scope.StaysDeleted(path[^1]) || withdrawn.Contains(path[^1].Id))
             return (UndoState.Replaced, path[^1].AuthorId);
         return later is null ? (UndoState.Possible, null) : (UndoState.Replaced, later.ById);
     }

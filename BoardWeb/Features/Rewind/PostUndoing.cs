@@ -52,8 +52,8 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
                 foreach (var undo in all.Concat(OfVersions(scope, post, history)).OfType<Reversal>())
                 {
                     // The log also has the own posts of a selection.
-                    if (undo is { Property: RevisionKind.Delete, State: UndoState.Possible } && post.IsDeletedByAuthor)
-                        steps.Add(new(UndoState.Impossible, undo.Target, undo.Entries) { Note = T["Rewind.Not.Own"] });
+                    if (undo is { Property: RevisionKind.Delete, State: UndoState.Possible } && scope.StaysDeleted(post))
+                        steps.Add(new(UndoState.Impossible, undo.Target, undo.Entries) { Note = T["Rewind.Not.Own"], Latest = undo.Rows.Last });
                     else
                         changed.Add((post, undo));
                 }

@@ -75,7 +75,7 @@ public sealed record PostView(
 
     public bool IsDeleted => State.Deleted is not null;
 
-    public bool IsDeletedByAuthor => State.Deleted is { IsMoveAway: false } deletion && deletion.ById == AuthorId;
+    public bool IsDeletedByAuthor => State.Deleted is { IsMoveAway: false, ById: var by } && (by == AuthorId || by == StoredAuthor);
 
     /// <summary>The reason on its placeholder; empty if there is none for the reader of its <see cref="Details"/>.</summary>
     public string DeletionReason => Details.Contains(new WithheldReason()) ? "" : State.Deleted?.Reason ?? "";

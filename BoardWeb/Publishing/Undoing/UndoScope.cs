@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
 
@@ -46,6 +47,9 @@ public sealed record UndoScope(
 
     public PastValue ValueOf(Guid row, Guid by, string value) =>
         new(row, by, value, (by == Person || Through.Contains(row)) && row >= First && row <= Last);
+
+    /// <summary>Its author has deleted it, and not the person with a token of the author.</summary>
+    public bool StaysDeleted(PostView post) => post.IsDeletedByAuthor && !Through.Contains(post.State.Deleted!.Id);
 
     /// <summary>The person has acted as this account.</summary>
     public bool IsOwn(Guid? account) => account == Person || (account is { } id && _authors.Contains(id));

@@ -13,10 +13,16 @@ public sealed class Withdrawals(DecisionReader decisions, DecisionWriter writer)
 {
     /// <param name="subject">The post or file.</param>
     /// <param name="deletion">The id of the moderator's row.</param>
-    public async Task<WriteResult> RecordAsync(ClaimsPrincipal owner, Guid subject, Guid deletion)
-    {
-        var earlier = await decisions.HistoryAsync(subject, PostKinds.Withdrawn, CancellationToken.None);
-        var change = new Change(subject, PostKinds.Withdrawn, Values.Yes) { After = deletion };
-        return await writer.DecideAsync(owner, null, earlier.Exists(d => RowOrder.IsAfter(d.Id, deletion)) ? [] : [change]);
-    }
+    public async Task<WriteResult> RecordAsync(ClaimsPrincipal owner, Guid subject, Guid deletion) =>
+        await writer.DecideAsync(owner, null, await PlanAsync(subject, deletion));
+
+    /// <inheritdoc cref="RecordAsync"/>
+    public async Task<List<Change>> PlanAsync(Guid subject, Guid deletion) =>
+        await ExistsAsync(subject, deletion, CancellationToken.None)
+            ? []
+            : [new Change(subject, PostKinds.Withdrawn, Values.Yes) { After = deletion }];
+
+    /// <inheritdoc cref="RecordAsync"/>
+    public async Task<bool> ExistsAsync(Guid subject, Guid deletion, CancellationToken cancel) =>
+        (await decisions.HistoryAsync(subject, PostKinds.Withdrawn, cancel)).Exists(d => RowOrder.IsAfter(d.Id, deletion));
 }
