@@ -62,6 +62,27 @@ public sealed class RealActorTests(MariaDbStage stage, SharedSides shared) : ICl
     }
 
     [Fact]
+    public async Task A_rewind_of_the_maker_of_a_token_restores_the_post_that_it_deleted_in_the_name_of_its_author()
+    {
+        var sides = await shared.OnAsync(stage);
+        var (board, maker) = (sides.A, SideCalls.NewName());
+        var (own, tom) = (await sides.JoinAsync(maker), await board.PersonAsync("moderator"));
+        var id = (await board.AccountAsync(maker)).Id;
+        await board.CallAsync($"PUT accounts/{id}/role", new { role = "administrator" });
+        var post = (Guid)(await board.CallAsync($"POST topics/{await board.TopicAsync()}/posts", new { body = "Tea" }, tom.Program))["id"]!;
+        var token = (await board.TokenAsync(own, tom.Name)).Login;
+        await board.CallAsync("POST decisions", new { action = "delete", ids = new[] { post } }, token);
+        Assert.NotEqual("Tea", (string?)(await board.CallAsync($"GET posts/{post}"))["body"]);
+
+        var admin = (await board.SignInAsync("administrator", sides.Administrator.Token))!;
+        var address = $"/admin/rewind?person={id}&since=2020-01-01T00:00";
+        var preview = await board.Board.GetAsync(admin, address);
+        await board.FormAsync(admin, address, [.. preview.HiddenFields(), ("confirmed", true), ("allowMoreReaders", true)]);
+
+        Assert.Equal("Tea", (string?)(await board.CallAsync($"GET posts/{post}"))["body"]);
+    }
+
+    [Fact]
     public async Task The_cluster_key_always_gives_a_token_of_an_administrator_and_that_is_logged()
     {
         var sides = await shared.OnAsync(stage);
