@@ -3,6 +3,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
@@ -110,7 +111,7 @@ public sealed class DecisionUndoing(
             else if (property == DecisionProperty.Post && ofPosts.TryGetValue(subject, out var post))
             {
                 // A later deletion by its author replaces the entry, although it is not in the log.
-                if (!post.IsDeletedByAuthor || post.State.Deleted!.ById == decision.ById)
+                if (!post.IsDeletedByAuthor || !RowOrder.IsAfter(post.State.Deleted!.Id, decision.Id))
                     plan.TrySetDeleted(post, decision.Value == RevisionKind.Restore, user, reason);
             }
             else if (await FindAsync(subject) is { } topic && topic.Id == subject && TopicEditing.MayChange(topic, user))

@@ -53,7 +53,9 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
                 {
                     // The log also has the own posts of a selection.
                     if (undo is { Property: RevisionKind.Delete, State: UndoState.Possible } && scope.StaysDeleted(post))
-                        steps.Add(new(UndoState.Impossible, undo.Target, undo.Entries) { Note = T["Rewind.Not.Own"], Latest = undo.Rows.Last });
+                        steps.Add(
+                            new(UndoState.Impossible, undo.Target, undo.Entries) { Note = T["Rewind.Not.Own"], Latest = undo.Rows.Last }
+                        );
                     else
                         changed.Add((post, undo));
                 }

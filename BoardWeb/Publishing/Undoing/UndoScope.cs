@@ -48,8 +48,10 @@ public sealed record UndoScope(
     public PastValue ValueOf(Guid row, Guid by, string value) =>
         new(row, by, value, (by == Person || Through.Contains(row)) && row >= First && row <= Last);
 
-    /// <summary>Its author has deleted it, and not the person with a token of the author.</summary>
-    public bool StaysDeleted(PostView post) => post.IsDeletedByAuthor && !Through.Contains(post.State.Deleted!.Id);
+    /// <summary>Its author has deleted it. That does not count if the log shows that the person did it with the author's token.</summary>
+    public bool StaysDeleted(PostView post) =>
+        post.IsDeletedByAuthor
+        && !(Through.Contains(post.State.Deleted!.Id) && Entries.Any(d => d.Subject == post.Id && d.Value == RevisionKind.Delete));
 
     /// <summary>The person has acted as this account.</summary>
     public bool IsOwn(Guid? account) => account == Person || (account is { } id && _authors.Contains(id));
