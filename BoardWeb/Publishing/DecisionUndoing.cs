@@ -107,6 +107,8 @@ public sealed class DecisionUndoing(
                 plan.Changes.Add(new(subject, property, before));
                 if (before == Approval.Approved || decision.Value == Approval.Rejected)
                     await plan.BringsBackAsync(place, decision.Id, cancel);
+                if (decision.Value == Approval.Rejected && place == subject)
+                    plan.Ask(await readers.OfShownAsync(ofTopics[subject], decision.Id, cancel));
             }
             else if (property == DecisionProperty.Post && ofPosts.TryGetValue(subject, out var post))
             {

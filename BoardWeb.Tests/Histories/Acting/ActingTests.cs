@@ -237,6 +237,26 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         Assert.Matches("handler=restore.* -> 422 Allow more readers", Report(1, player.Judge));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Undoing_the_rejection_of_a_topic_asks_only_if_it_has_changed_since(bool isChanged)
+    {
+        var (_, player) = await BeginAsync(
+            $"""
+            Ben POST /api/v1/channels/general/topics title=$word&body=$word lottery
+            Max,chooses POST /api/v1/waiting/$held/approve
+            Max POST /api/v1/waiting/$held/reject reason=checked
+            {(isChanged ? "Max PATCH /api/v1/topics/$topic title=$word" : "")}
+            Ada POST /api/v1/decisions/undo decisions=["$decision"]
+            """
+        );
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+        Assert.Equal(isChanged, Report(1, player.Judge).Contains("has got new content", StringComparison.Ordinal));
+        Assert.Contains("-> 200 waits", player.Judge.Log[^1], StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Cancelling_the_ride_of_another_is_found_and_a_seat_needs_no_right_to_start()
     {

@@ -45,7 +45,19 @@ public sealed class MoreReaders(
             return null;
         return await WhyNotAsync(actor, topic, channel, audience, isShown, cancel)
             ?? (isPlaced ? await OfPlaceAsync(topic, channel, audience, cancel) : null)
-            ?? (isShown ? await OfHiddenAsync(topic, cancel) : null);
+            ?? (isShown ? await OfShownAsync(topic, topic.State[DecisionProperty.Hidden]!.Id, cancel) : null);
+    }
+
+    /// <summary>For a hidden or rejected topic that returns. If nothing was added, its readers only get back what they had.</summary>
+    /// <param name="since">The id of the row that took it away.</param>
+    public async Task<Refusal?> OfShownAsync(TopicView topic, Guid since, CancellationToken cancel)
+    {
+        var isChanged =
+            topic.State[DecisionProperty.Title]?.Id > since
+            || await WasOpenedAsync(topic.Id, since, cancel)
+            || await HasRowsAfterAsync(topic.Id, since, cancel);
+        var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
+        return isChanged ? Of(new(Audience.Moderators), readers, T["MoreReadersOfHidden", topic.Title]) : null;
     }
 
     /// <summary>For posts that go to another topic. That one counts as shown, because this can follow.</summary>
@@ -238,18 +250,6 @@ public sealed class MoreReaders(
             return await GetsModeratorsAsync(topic, channel, cancel) ? NoRight : null;
         var history = await access.HistoryAsync(topic.Id, cancel);
         return history.WasPublishedAfter(topic.State[DecisionProperty.Hidden]!.Id) ? NoRight : null;
-    }
-
-    /// <summary>For a hidden topic that is shown again. If nothing was added, its readers only get back what they had.</summary>
-    private async Task<Refusal?> OfHiddenAsync(TopicView topic, CancellationToken cancel)
-    {
-        var since = topic.State[DecisionProperty.Hidden]!.Id;
-        var isChanged =
-            topic.State[DecisionProperty.Title]?.Id > since
-            || await WasOpenedAsync(topic.Id, since, cancel)
-            || await HasRowsAfterAsync(topic.Id, since, cancel);
-        var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
-        return isChanged ? Of(new(Audience.Moderators), readers, T["MoreReadersOfHidden", topic.Title]) : null;
     }
 
     /// <summary>The moderators of the new channel get a hidden topic and deleted posts. Held posts and reports do not follow.</summary>

@@ -101,7 +101,7 @@ internal sealed partial class Rights
             "timer-lock" or "timer-unpin" or "timer-answer" => ChangesTopic(topic),
             "channel" => ChangesTopic(topic) && Me.ModeratesChannel(value),
             "topic-audience" => ChangesTopic(topic) && Me.IsStaff,
-            "waits" => Reviews(topic, topic),
+            "waits" => Reviews(topic, topic) || RejectsApproved(topic, value),
             "slow-mode" or "views-reset" => Me.Moderates(topic),
             "drawing-edit" => Renames(topic),
             _ => false,
@@ -116,6 +116,7 @@ internal sealed partial class Rights
             "post" => Me.Moderates(post) || (value == "edit" && EditsShared(post)),
             "post-shared" => Edits(post) || (value == "" && IsAuthorOf(post)),
             "version" => Me.Moderates(post) || IsAuthorOf(post),
+            "waits" when RejectsApproved(post, value) => true,
             "waits" => Reviews(post, post) && value != "staff" && Rows.Decided(post["id"], "waits") != "staff",
             _ => false,
         };
@@ -132,6 +133,10 @@ internal sealed partial class Rights
         && (
             Me.IsStaff || !(Me.Owns(subject) || Rows.Decisions(State.TopicOf(subject), "channel").Any(d => IsBefore(entry["id"], d["id"])))
         );
+
+    /// <summary>What is approved is no longer held, so the moderators of its present channel have it.</summary>
+    private bool RejectsApproved(Row subject, string value) =>
+        value == "rejected" && !State.Has(subject["id"], "waits") && Me.Moderates(subject) && !Me.Owns(subject);
 
     /// <summary>Owners restore only what they deleted themselves.</summary>
     private bool HidesOrShows(Row file, string value) =>
