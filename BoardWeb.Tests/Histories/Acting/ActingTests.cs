@@ -257,6 +257,29 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         Assert.Contains("-> 200 waits", player.Judge.Log[^1], StringComparison.Ordinal);
     }
 
+    /// <summary>Ann starts the topic, and Ben replies.</summary>
+    [Theory]
+    [InlineData("Ann", "PUT /api/v1/posts/$post body=$word", true)]
+    [InlineData("Ann", "PATCH /api/v1/topics/$topic locked=true", false)]
+    [InlineData("Ben", "PUT /api/v1/posts/$post body=$word", true)]
+    [InlineData("Ben", "POST /api/v1/topics/$topic/posts body=$word", false)]
+    public async Task The_end_of_a_removal_asks_only_if_something_was_added_to_what_it_hid(string name, string call, bool asks)
+    {
+        var (_, player) = await BeginAsync(
+            $"""
+            Ann POST /api/v1/channels/general/topics title=$word&body=$word
+            Ben POST /api/v1/topics/$topic/posts body=$word
+            Max PUT /api/v1/accounts/${name}/removal reason=spam
+            Max {call}
+            Ada POST /u/${name}/removal?handler=restore
+            """
+        );
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+        Assert.Equal(asks, Report(1, player.Judge).Contains("-> 422", StringComparison.Ordinal));
+        Assert.Contains("-> 302 all-removed", player.Judge.Log[^1], StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Cancelling_the_ride_of_another_is_found_and_a_seat_needs_no_right_to_start()
     {

@@ -48,7 +48,7 @@ public sealed class MoreReaders(
             ?? (isShown ? await OfShownAsync(topic, topic.State[DecisionProperty.Hidden]!.Id, cancel) : null);
     }
 
-    /// <summary>For a hidden or rejected topic that returns. If nothing was added, its readers only get back what they had.</summary>
+    /// <summary>For a hidden, rejected or removed topic that returns. If nothing was added, its readers get only what they had.</summary>
     /// <param name="since">The id of the row that took it away.</param>
     public async Task<Refusal?> OfShownAsync(TopicView topic, Guid since, CancellationToken cancel)
     {
@@ -58,6 +58,20 @@ public sealed class MoreReaders(
             || await HasRowsAfterAsync(topic.Id, since, cancel);
         var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
         return isChanged ? Of(new(Audience.Moderators), readers, T["MoreReadersOfHidden", topic.Title]) : null;
+    }
+
+    /// <summary>For a topic whose removed posts return. Moderators can have added to them what was meant for each other.</summary>
+    /// <param name="since">The id of the removal.</param>
+    public async Task<Refusal?> OfRemovedAsync(Guid place, Guid author, Guid since, CancellationToken cancel)
+    {
+        if (await topics.FindAsync(place, Viewer.Staff, cancel) is not { } topic)
+            return null;
+        if (topic.Approval is { IsRemoved: true })
+            return await OfShownAsync(topic, since, cancel);
+        var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
+        return await HasRowsAfterAsync(place, since, cancel, author)
+            ? Of(new(Audience.Moderators), readers, T["MoreReadersOfRemoved", topic.Title])
+            : null;
     }
 
     /// <summary>For posts that go to another topic. That one counts as shown, because this can follow.</summary>
@@ -280,15 +294,18 @@ public sealed class MoreReaders(
     private static string IsNoNote(string post) => $"{Folding.Decided(post, DecisionProperty.Review)} <> '{Approval.ForStaff}'";
 
     /// <summary>True if the topic or one of its posts has got a later row that is no deletion.</summary>
-    private Task<bool> HasRowsAfterAsync(Guid topic, Guid since, CancellationToken cancel)
+    /// <param name="removed">Only the removed posts of this author count.</param>
+    private Task<bool> HasRowsAfterAsync(Guid topic, Guid since, CancellationToken cancel, Guid? removed = null)
     {
+        var counts = IsNoNote("p.id") + (removed is null ? "" : $" AND p.author_id = 0x{removed:N} AND NOT ({Removal.Spares("p")})");
         var queries =
             from table in feed.Followed.Where(feed.Has)
             where table.Place is { Kind: PlaceKind.Topic or PlaceKind.Post } && table != CoreTables.Report
             where table is not { Place.Kind: PlaceKind.Topic, Owner: null } // figures that the board writes
+            where removed is null || table.Place.Kind == PlaceKind.Post
             let rows = table.Place.Kind == PlaceKind.Topic
                 ? $"{table} x WHERE x.{table.Place.Column} = @topic"
-                : $"post p JOIN {table} x ON x.{table.Place.Column} = p.id WHERE p.topic_id = @topic AND {IsNoNote("p.id")}"
+                : $"post p JOIN {table} x ON x.{table.Place.Column} = p.id WHERE p.topic_id = @topic AND {counts}"
             let adds = table == CoreTables.PostRevision
                 ? $"x.kind NOT IN ('{RevisionKind.Delete}', '{RevisionKind.Erase}', '{RevisionKind.Release}')"
                 : "TRUE"
