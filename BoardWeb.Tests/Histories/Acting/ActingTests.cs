@@ -261,7 +261,7 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
     [Theory]
     [InlineData("Ann", "PUT /api/v1/posts/$post body=$word", true)]
     [InlineData("Ann", "PATCH /api/v1/topics/$topic locked=true", false)]
-    [InlineData("Ben", "PUT /api/v1/posts/$post body=$word", true)]
+    [InlineData("Ann", "PATCH /api/v1/topics/$topic title=$word", true)]
     [InlineData("Ben", "POST /api/v1/topics/$topic/posts body=$word", false)]
     public async Task The_end_of_a_removal_asks_only_if_something_was_added_to_what_it_hid(string name, string call, bool asks)
     {
@@ -278,6 +278,25 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
         Assert.Equal(asks, Report(1, player.Judge).Contains("-> 422", StringComparison.Ordinal));
         Assert.Contains("-> 302 all-removed", player.Judge.Log[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Restoring_a_post_asks_if_it_was_deleted_while_its_topic_was_removed()
+    {
+        var (_, player) = await BeginAsync(
+            """
+            Ann POST /api/v1/channels/general/topics title=$word&body=$word
+            Ben POST /api/v1/topics/$topic/posts body=$word
+            Max PUT /api/v1/accounts/$Ann/removal reason=spam
+            Max PUT /api/v1/posts/$post body=$word
+            Max DELETE /api/v1/posts/$post
+            Ada POST /u/$Ann/removal?handler=restore
+            Ada POST /p/$deleted?handler=restore
+            """
+        );
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+        Assert.Matches("/p/.*handler=restore.* -> 422 Allow more readers", Report(1, player.Judge));
     }
 
     [Fact]

@@ -43,7 +43,8 @@ internal sealed class Judge(ActingBoard board, Twin twin, NewReaders readers)
         Note(ofTwin is not null && Twin.Difference(step, ofTwin) is { } difference ? [difference] : []);
         Note(await _model.FaultsAsync(step));
 
-        if (request.Is("deletes") && step.IsAccepted && step.Actor.Owns(request.Subject))
+        // A rewind covers what the person did with a token of the author.
+        if (request.Is("deletes") && step.IsAccepted && step.Actor.Owns(request.Subject) && !step.Actor.IsDelegated)
             _withdrawn.Add(request.Subject!);
         _withdrawn.RemoveWhere(row => !Powers.IsDeleted(step.After, row));
         return step;

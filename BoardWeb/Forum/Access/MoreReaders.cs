@@ -60,19 +60,12 @@ public sealed class MoreReaders(
         return isChanged ? Of(new(Audience.Moderators), readers, T["MoreReadersOfHidden", topic.Title]) : null;
     }
 
-    /// <summary>For a topic whose removed posts return. Moderators can have added to them what was meant for each other.</summary>
+    /// <summary>For a place to which removed posts return. They cannot be changed, but the rest of a removed topic can.</summary>
     /// <param name="since">The id of the removal.</param>
-    public async Task<Refusal?> OfRemovedAsync(Guid place, Guid author, Guid since, CancellationToken cancel)
-    {
-        if (await topics.FindAsync(place, Viewer.Staff, cancel) is not { } topic)
-            return null;
-        if (topic.Approval is { IsRemoved: true })
-            return await OfShownAsync(topic, since, cancel);
-        var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
-        return await HasRowsAfterAsync(place, since, cancel, author)
-            ? Of(new(Audience.Moderators), readers, T["MoreReadersOfRemoved", topic.Title])
+    public async Task<Refusal?> OfRemovedAsync(Guid place, Guid since, CancellationToken cancel) =>
+        await topics.FindAsync(place, Viewer.Staff, cancel) is { Removal: not null } topic
+            ? await OfShownAsync(topic, since, cancel)
             : null;
-    }
 
     /// <summary>For posts that go to another topic. That one counts as shown, because this can follow.</summary>
     public async Task<Refusal?> OfMoveAsync(Viewer actor, TopicView from, Guid channel, Audience audience, CancellationToken cancel) =>
@@ -99,7 +92,8 @@ public sealed class MoreReaders(
                 return NoRight;
         }
         Func<TopicReaders, bool> gains = shows || history.Now.HiddenBy is null ? history.Now.Exceeds : history.Now.ExceedsWhileHidden;
-        return posts.SelectMany(post => history.When(post.State.Deleted!.Id)).Any(gains)
+        List<Guid> gone = [.. posts.Select(post => post.State.Deleted!.Id)];
+        return gone.SelectMany(history.When).Any(gains) || await WasWithheldAsync(posts[0].Topic, history, gone, cancel)
             ? await OfOpenedAsync(posts[0].Topic, actor, cancel)
             : null;
     }
@@ -122,8 +116,14 @@ public sealed class MoreReaders(
     public async Task<Refusal?> OfReturningAsync(Guid topic, IReadOnlyList<Guid> gone, CancellationToken cancel)
     {
         var history = await access.HistoryAsync(topic, cancel);
-        return gone.SelectMany(history.When).Any(history.Now.Exceeds) ? await OfOpenedAsync(topic, Viewer.Staff, cancel) : null;
+        return gone.SelectMany(history.When).Any(history.Now.Exceeds) || await WasWithheldAsync(topic, history, gone, cancel)
+            ? await OfOpenedAsync(topic, Viewer.Staff, cancel)
+            : null;
     }
+
+    private async Task<bool> WasWithheldAsync(Guid topic, ReaderHistory history, IReadOnlyList<Guid> gone, CancellationToken cancel) =>
+        history.Now.IfShown.Audience < Audience.Moderators
+        && await database.ReadAsync(c => WithheldTimes.Include(c, decisions, topic, gone), cancel);
 
     /// <summary>True if a topic or a channel has got further readers after the time of an id.</summary>
     private async Task<bool> WasOpenedAsync(Guid place, Guid since, CancellationToken cancel)
@@ -294,18 +294,15 @@ public sealed class MoreReaders(
     private static string IsNoNote(string post) => $"{Folding.Decided(post, DecisionProperty.Review)} <> '{Approval.ForStaff}'";
 
     /// <summary>True if the topic or one of its posts has got a later row that is no deletion.</summary>
-    /// <param name="removed">Only the removed posts of this author count.</param>
-    private Task<bool> HasRowsAfterAsync(Guid topic, Guid since, CancellationToken cancel, Guid? removed = null)
+    private Task<bool> HasRowsAfterAsync(Guid topic, Guid since, CancellationToken cancel)
     {
-        var counts = IsNoNote("p.id") + (removed is null ? "" : $" AND p.author_id = 0x{removed:N} AND NOT ({Removal.Spares("p")})");
         var queries =
             from table in feed.Followed.Where(feed.Has)
             where table.Place is { Kind: PlaceKind.Topic or PlaceKind.Post } && table != CoreTables.Report
             where table is not { Place.Kind: PlaceKind.Topic, Owner: null } // figures that the board writes
-            where removed is null || table.Place.Kind == PlaceKind.Post
             let rows = table.Place.Kind == PlaceKind.Topic
                 ? $"{table} x WHERE x.{table.Place.Column} = @topic"
-                : $"post p JOIN {table} x ON x.{table.Place.Column} = p.id WHERE p.topic_id = @topic AND {counts}"
+                : $"post p JOIN {table} x ON x.{table.Place.Column} = p.id WHERE p.topic_id = @topic AND {IsNoNote("p.id")}"
             let adds = table == CoreTables.PostRevision
                 ? $"x.kind NOT IN ('{RevisionKind.Delete}', '{RevisionKind.Erase}', '{RevisionKind.Release}')"
                 : "TRUE"

@@ -101,7 +101,7 @@ public sealed class RowReaders(
             foreach (var returning in features.SelectMany(feature => values.Select(d => feature.OfAsync(subject, d.Key, d.Value))))
             await foreach (var (topic, gone) in returning)
                 yield return await readers.OfReturningAsync(topic, [gone], default)
-                    ?? (values.ContainsKey(Removal.Property) ? await readers.OfRemovedAsync(topic, subject, gone, default) : null);
+                    ?? (values.ContainsKey(Removal.Property) ? await readers.OfRemovedAsync(topic, gone, default) : null);
         }
         var restored = await posts.UncheckedAsync([.. rows.Where(IsRestoration).Select(row => row.IdIn("post_id"))], default);
         foreach (var ofTopic in restored.Values.Where(post => post.State.Deleted is { Other: null }).GroupBy(post => post.Topic))

@@ -79,11 +79,12 @@ internal static class Powers
 
     private static IEnumerable<string> ToWords(BoardState start, BoardState state, HashSet<string> own)
     {
-        var readers = ReadersOf(start, state);
+        // Who was staff at the start has read it then, also if their account is closed now.
+        var readers = ReadersOf(start, state).FindAll(reader => state == start || !reader.Keys.Contains(Reader.Staff));
         return from placed in state.Words.SelectMany(places => places)
             where start.Words.Contains(placed.Word) && !placed.Waits && !own.Contains(start.OwnerOf(placed.Row["author_id"]))
             from reader in readers
-            where placed.Shown.Includes(reader) && !reader.Keys.Contains(Reader.Staff)
+            where placed.Shown.Includes(reader)
             select $"{reader.Name} reads {placed.Word} ({placed.Row.Table})";
     }
 

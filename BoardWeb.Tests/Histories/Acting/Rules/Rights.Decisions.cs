@@ -136,7 +136,10 @@ internal sealed partial class Rights
 
     /// <summary>What is approved is no longer held, so the moderators of its present channel have it.</summary>
     private bool RejectsApproved(Row subject, string value) =>
-        value == "rejected" && !State.Has(subject["id"], "waits") && Me.Moderates(subject) && !Me.Owns(subject);
+        value == "rejected"
+        && Rows.Decisions(subject["id"], "waits").LastOrDefault()?["value"] == ""
+        && Me.Moderates(subject)
+        && !Me.Owns(subject);
 
     /// <summary>Owners restore only what they deleted themselves.</summary>
     private bool HidesOrShows(Row file, string value) =>
