@@ -20,7 +20,11 @@ namespace Connect.BoardWeb.Publishing;
 /// <param name="Channel">The channel of the new topic.</param>
 /// <param name="AllowMoreReaders">If false, a new topic keeps the audience of the posts, and a topic with more readers is refused. For
 /// moderators of a channel, true only lets posts leave a hidden topic.</param>
-public sealed record MoveTarget(Guid? Topic, string? Title = null, Guid? Channel = null, bool AllowMoreReaders = false);
+public sealed record MoveTarget(Guid? Topic, string? Title = null, Guid? Channel = null, bool AllowMoreReaders = false)
+{
+    /// <summary>A rewind takes the posts back, and held ones are as they were in that topic. So its moderators learn nothing new.</summary>
+    internal bool IsReturn { get; init; }
+}
 
 /// <summary>The result of a move.</summary>
 /// <param name="Topic">The topic that has the posts now.</param>
@@ -104,10 +108,10 @@ public sealed class PostMoving(
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNothing"]));
         if (moved.Count > MaxPosts)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
-        if (
+        var hasPrivateQueue =
             await ChannelModerators.NamedAsync(channels, place, cancel) is { Count: > 0 }
-            && await moreReaders.HasPrivateQueueAsync(viewer, moved, viewer.May(Right.AddReaders) && after.Exceeds(before), cancel)
-        )
+            && await moreReaders.HasPrivateQueueAsync(viewer, moved, viewer.May(Right.AddReaders) && after.Exceeds(before), cancel);
+        if (hasPrivateQueue && !to.IsReturn)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["ChannelModerators.HeldStay"]));
         var opening = moved.Find(post => !post.IsHeld);
         var present = target is null ? null : await database.ReadAsync(c => FirstPost.Of(c, target.Id), cancel);
@@ -119,6 +123,7 @@ public sealed class PostMoving(
         var move = new MoveRows(from, target, first, Identity.AccountOf(user)!.Value, reason ?? "")
         {
             TakesAllReports = viewer.May(Right.ReadWholeQueue),
+            TakesOnlyReturningReports = hasPrivateQueue,
             NewTopic = (channel?.Id ?? Guid.Empty, to.Title ?? "", kept),
             Readers = writes.AllHave(ReadersMark.Step) ? new ReadersMark(after.Audience, AddsReaders: after.Exceeds(before)) : null,
         };

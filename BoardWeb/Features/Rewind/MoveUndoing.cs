@@ -30,7 +30,7 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
         foreach (var ofTopic in entries)
         {
             var target = $"{ofTopic.Key} {string.Join(' ', first[ofTopic.Key].Select(path => path[0].Id))}";
-            var outcomes = first[ofTopic.Key].GroupBy(path => OutcomeOf(scope, path, withdrawn), path => path[^1]).ToList();
+            var outcomes = first[ofTopic.Key].GroupBy(path => OutcomeOf(scope, path, withdrawn)).ToList();
             steps.AddRange(
                 outcomes.Select(same => new UndoStep(same.Key.State, target, [.. ofTopic])
                 {
@@ -62,11 +62,16 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
         return later is null ? (UndoState.Possible, null) : (UndoState.Replaced, later.ById);
     }
 
-    private async Task PlanAsync(UndoWork work, Guid source, IEnumerable<PostView> moved)
+    /// <summary>The post has got an edit, or a reason for its rejection, since it left its first place.</summary>
+    private static bool HasNewWords(List<PostView> path) =>
+        path.Skip(1).Any(post => post.State.Edit is not null)
+        || (path[^1].Approval is { IsRejected: true, Reason.Length: > 0 } review && review.Reason != path[0].Approval?.Reason);
+
+    private async Task PlanAsync(UndoWork work, Guid source, IEnumerable<List<PostView>> paths)
     {
         work.Stage = UndoStage.Moves;
         var to = await topics.FindAsync(source, work.User, CancellationToken.None);
-        foreach (var there in moved.GroupBy(post => post.Topic, post => post.Id))
+        foreach (var there in paths.GroupBy(path => path[^1].Topic))
         {
             if (to is not null && await topics.FindAsync(there.Key, work.User, CancellationToken.None) is { } place)
             {
@@ -75,16 +80,35 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
                     work.AddsRights(T["MoveHasMoreReaders"]);
             }
             foreach (var some in there.Chunk(PostMoving.MaxPosts))
-                work.Calls.Add(() => MoveAsync(work, there.Key, some, source));
+                work.Calls.Add(() => ReturnAsync(work, there.Key, some, source));
         }
     }
 
+    /// <summary>Held posts with new words take an ordinary move afterwards, so that its refusal does not keep the others public.</summary>
+    private async Task<Outcome> ReturnAsync(UndoWork work, Guid from, List<PostView>[] paths, Guid to)
+    {
+        var held = new List<Guid>();
+        foreach (var some in paths.Where(HasNewWords).Select(path => path[^1].Id).Chunk(UndoScope.ReadAtOnce))
+        {
+            var found = await posts.FindAsync(some, work.User, CancellationToken.None);
+            held.AddRange(found.Values.Where(post => post.IsHeld && PostMoving.CanMove(post)).Select(post => post.Id));
+        }
+        var others = paths.Select(path => path[^1].Id).Except(held).ToList();
+        if (others.Count > 0)
+        {
+            var outcome = await MoveAsync(work, from, others, to, isReturn: true);
+            if (outcome.Refusal is not null || held.Count == 0)
+                return outcome;
+        }
+        return await MoveAsync(work, from, held, to, isReturn: false);
+    }
+
     /// <summary>It reads the topic again, because earlier stages can have changed it.</summary>
-    private async Task<Outcome> MoveAsync(UndoWork work, Guid from, Guid[] chosen, Guid to)
+    private async Task<Outcome> MoveAsync(UndoWork work, Guid from, List<Guid> chosen, Guid to, bool isReturn)
     {
         if (await topics.FindAsync(from, work.User, CancellationToken.None) is not { } topic)
             return Refusal.NotFound(T["TopicNotFound"]);
-        var target = new MoveTarget(to, AllowMoreReaders: work.IsAllowed);
+        var target = new MoveTarget(to, AllowMoreReaders: work.IsAllowed) { IsReturn = isReturn };
         var moved = await moving.MoveAsync(work.User, topic, chosen, target, work.Reason, CancellationToken.None);
         return moved.Refusal is { } refusal ? refusal : moved.Write;
     }

@@ -41,12 +41,14 @@ internal sealed class AttachedRows
     private readonly ILookup<Guid, Guid> _files;
 
     /// <param name="tables">Those that can be written.</param>
+    /// <param name="reportedAt">Unless null, only reports that one of these posts has had are taken.</param>
     public AttachedRows(
         DbConnection connection,
         IReadOnlyList<PostView> posts,
         IEnumerable<Table> tables,
         bool recordsFiles,
-        bool takesAllReports
+        bool takesAllReports,
+        List<Guid>? reportedAt
     )
     {
         var files = posts.SelectMany(p => FileAddress.In(p.Body, NewFileUse.MaxFiles)).Distinct().Select(Ids.Bytes).ToList();
@@ -68,11 +70,13 @@ internal sealed class AttachedRows
         _notices = Read(CoreTables.Mention, $"post_id IN @of AND NOT {IsMention} AND kind <> '{NotificationKind.Decision}'", ids)
             .ToLookup(m => m.IdIn("post_id"));
         var isTaken = takesAllReports ? "TRUE" : $"NOT {TopicSql.IsPlacedAfter($"0x{posts[0].Topic:N}", "x.id")}";
+        var known = reportedAt is null ? null : Read(CoreTables.Report, "post_id IN @of", reportedAt).Select(OriginOf).ToHashSet();
         _reports = Read(
                 CoreTables.Report,
                 $"post_id IN @of AND {isTaken} AND {Folding.Decided("x.id", DecisionProperty.Handled)} = ''",
                 ids
             )
+            .Where(report => known is null || known.Contains(OriginOf(report)))
             .ToLookup(report => report.IdIn("post_id"));
         var isKept = $"post_id IN @of AND reason <> '' AND NOT {Folding.Ever("x.report_id", Erasure.Property)}";
         _reportCopies = (
@@ -109,6 +113,9 @@ internal sealed class AttachedRows
         foreach (var notice in _notices[post.Id].Where(_ => !place.IsReturn))
             yield return Copy(notice, ("text_id", place.Post), ("post_id", place.Post), ("topic_id", place.Topic));
     }
+
+    /// <summary>What a report shares with its copies.</summary>
+    private static (Guid Author, DateTimeOffset Time) OriginOf(NewRow report) => (report.IdIn("author_id"), Uuid7.TimeOf(report.Id));
 
     /// <summary>With its own time the copy replaces earlier rows if the post returns.</summary>
     private static ImportedRow Copy(NewRow row, params (string Column, Guid Id)[] changed)

@@ -33,6 +33,9 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
     /// the channel would get them.</summary>
     public bool TakesAllReports { get; init; } = true;
 
+    /// <summary>If true, the reports that were never in the target stay open at the old place.</summary>
+    public bool TakesOnlyReturningReports { get; init; }
+
     public Guid Target { get; private set; } = to?.Id ?? Guid.Empty;
 
     public Guid PlaceOf(PostView post) => _placed[post.Id];

@@ -21,8 +21,10 @@ public sealed class MoveWriter(BoardDatabase database, WriteBatcher writes, Chan
         foreach (var some in Batches(posts))
         {
             var families = await database.ReadAsync(c => PostFamilies.Of(c, some.Select(post => post.Id)), cancel);
+            var earlier = families.Values.SelectMany(family => family.Posts).Where(post => post.Topic == move.Target);
+            var reportedAt = move.TakesOnlyReturningReports ? earlier.Select(post => post.Id).ToList() : null;
             var attached = await database.ReadAsync(
-                c => new AttachedRows(c, some, writable, writes.HidesPrivatePlaces, move.TakesAllReports),
+                c => new AttachedRows(c, some, writable, writes.HidesPrivatePlaces, move.TakesAllReports, reportedAt),
                 cancel
             );
             last = await writes.WriteAsync(move.Of(some, families, attached));
