@@ -369,6 +369,31 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         }
     }
 
+    /// <summary>Only the first version, which Ben cannot read, tells that the owner put the file there.</summary>
+    [Fact]
+    public async Task A_file_that_a_rewind_returns_to_an_opened_topic_is_also_seen_on_the_twin()
+    {
+        var (board, player) = await BeginAsync(
+            """
+            Mona POST /api/v1/files?name=$word.txt bytes=$word
+            Mona POST /api/v1/channels/staff/topics title=$word&body=$word /f/$file
+            """
+        );
+        var since = board.MarkTime();
+        await player.PlayAsync(Attempt.Parse("Ada PUT /api/v1/posts/$post body=$word\nMona PATCH /api/v1/topics/$topic channel=general"));
+        var attempt = Attempt.Parse("Ben POST /f/$file?handler=delete")[0];
+        player.TakesLatest = true;
+        var before = await player.TryAsync(attempt);
+        await player.RewindAsync(board.State.Rows.With("account", "name", "Ada").Single()["id"], since, null);
+        player.Judge.AsksTwin = true;
+
+        var after = await player.TryAsync(attempt);
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+        Assert.Equal((404, 403), (before!.Answer.Status, after!.Answer.Status));
+        Assert.NotEqual(0, player.Judge.Comparisons);
+    }
+
     [Fact]
     public async Task A_right_that_outlasts_its_rewind_is_found()
     {

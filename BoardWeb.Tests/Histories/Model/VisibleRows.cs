@@ -226,8 +226,19 @@ internal sealed partial class VisibleRows
     private Row? Post(Row row) =>
         If(
             _sight.SeesPost(row["id"]) || _known.Contains(row["id"]),
-            _sight.SeesText(row, row) || IsInSeenCopy(row) ? row : Replaced(row, "body")
+            _sight.SeesText(row, row) || IsInSeenCopy(row) ? row : HiddenVersion(row, row)
         );
+
+    /// <summary>It keeps only the files that the reader sees in the current text, because it tells who put them there.</summary>
+    private Row HiddenVersion(Row version, Row post)
+    {
+        var current = _rows.Revisions(post).LastOrDefault(revision => revision["kind"] == "edit") ?? post;
+        var kept = FilesIn(version).Intersect(FilesIn(current)).Where(_ => _sight.SeesContentOf(post["id"]));
+        return kept.Aggregate(Replaced(version, "body", "reason"), (result, file) => result.With("body", $"{result["body"]} {file}"));
+
+        static IEnumerable<string> FilesIn(Row text) =>
+            Link().Matches(text["body"]).Select(id => $"/f/{id.Value}").Where(url => text["body"].Contains(url, StringComparison.Ordinal));
+    }
 
     /// <summary>A move has copied this text to where the reader sees it, with the name of who wrote it.</summary>
     private bool IsInSeenCopy(Row text) =>
@@ -243,7 +254,7 @@ internal sealed partial class VisibleRows
             return If(_known.Contains(post["id"]) && (row["kind"] != "edit" || IsInSeenCopy(row)), Replaced(row, "reason"));
         if (row["kind"] != "edit" || _sight.SeesText(row, post))
             return row;
-        return IsInSeenCopy(row) ? Replaced(row, "reason") : Replaced(row, "body", "reason");
+        return IsInSeenCopy(row) ? Replaced(row, "reason") : HiddenVersion(row, post);
     }
 
     private Row? Mention(Row row)
