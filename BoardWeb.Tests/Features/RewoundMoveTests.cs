@@ -34,9 +34,10 @@ public sealed class RewoundMoveTests(MariaDbStage ring)
         await ada.CallAsync($"DELETE posts/{post}");
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task An_approved_post_is_held_again_and_keeps_no_other_post_public(bool isEdited)
+    [Theory, InlineData(""), InlineData("text"), InlineData("poll")]
+    public async Task An_approved_post_is_held_again_and_keeps_no_other_post_public(string change)
     {
+        var isEdited = change.Length > 0;
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
         using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
         using var carl = await TestAccount.NewAsync(ring, ring.A);
@@ -50,7 +51,9 @@ public sealed class RewoundMoveTests(MariaDbStage ring)
         await mona.CallAsync("POST decisions", new { action = "approve", ids = new[] { post } });
         await mona.CallAsync($"POST topics/{home}/move", new { to = open, allowMoreReaders = true });
         var copy = (await ada.ListAsync($"topics/{open}/posts", "id"))[^1];
-        if (isEdited)
+        if (change == "poll")
+            await ada.CallAsync($"PUT posts/{copy}/poll", new { question = "Ban?", choices = (string[])["Yes", "No"] });
+        if (change == "text")
             await ada.CallAsync($"PUT posts/{copy}", new { body = $"{word} and more" });
         await PlaceAsync(open);
 
@@ -59,7 +62,7 @@ public sealed class RewoundMoveTests(MariaDbStage ring)
         Assert.Equal("Public", Assert.Single(await BodiesAsync(carl, open), body => body.Length > 0));
         Assert.Contains("Secret", await BodiesAsync(sam, home));
         if (isEdited)
-            Assert.DoesNotContain($"{word} and more", await BodiesAsync(carl, home));
+            Assert.DoesNotContain(await BodiesAsync(carl, home), body => body.Contains(word, StringComparison.Ordinal));
         else
             Assert.Equal($"{post}", Assert.Single(await carl.ListAsync("waiting", "id")));
         await ada.CallAsync(isEdited ? $"DELETE posts/{copy}" : $"DELETE posts/{post}");

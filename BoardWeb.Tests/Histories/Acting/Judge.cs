@@ -6,7 +6,7 @@ namespace Connect.BoardWeb.Tests.Histories.Acting;
 internal sealed class Judge(ActingBoard board, Twin twin, NewReaders readers)
 {
     private readonly ModelCheck _model = new(board, readers, new(0));
-    private readonly HashSet<Row> _withdrawn = [];
+    private readonly HashSet<(Row Row, string? Giver)> _withdrawn = [];
 
     public List<string> Log { get; } = [];
 
@@ -39,19 +39,25 @@ internal sealed class Judge(ActingBoard board, Twin twin, NewReaders readers)
         Note(step.Answer.Status >= 500 ? ["the request has failed"] : []);
         Note(new Rights(step).Faults());
         Note(readers.Faults(step));
-        Note(step.IsRewind ? Powers.Faults(step, _withdrawn) : []);
+        Note(step.IsRewind ? Powers.Faults(step, WithdrawnDespite(request)) : []);
         Note(ofTwin is not null && Twin.Difference(step, ofTwin) is { } difference ? [difference] : []);
         Note(await _model.FaultsAsync(step));
 
-        // A rewind covers what the person did with a token of the author.
-        if (request.Is("deletes") && step.IsAccepted && step.Actor.Owns(request.Subject) && !step.Actor.IsDelegated)
-            _withdrawn.Add(request.Subject!);
-        _withdrawn.RemoveWhere(row => !Powers.IsDeleted(step.After, row));
+        if (request.Is("deletes") && step.IsAccepted && step.Actor.Owns(request.Subject))
+            _withdrawn.Add((request.Subject!, step.Actor.IsDelegated ? step.Actor.Giver : null));
+        _withdrawn.RemoveWhere(each => !Powers.IsDeleted(step.After, each.Row));
         return step;
     }
 
     /// <summary>Keeps the first of some faults of the latest step.</summary>
     public void Note(IEnumerable<string> faults) => Findings.AddRange(faults.Take(1).Select(fault => $"FINDING {fault}\n{Log[^1]}"));
+
+    /// <summary>A rewind covers what the rewound person did with a token of the author.</summary>
+    private IEnumerable<Row> WithdrawnDespite(Request rewind)
+    {
+        var person = Guid.Parse(rewind.Address.Split("person=")[1].Split('&')[0]);
+        return _withdrawn.Where(each => each.Giver is null || Guid.Parse(each.Giver) != person).Select(each => each.Row);
+    }
 
     private static string NameOf(Row row) =>
         row.Table switch

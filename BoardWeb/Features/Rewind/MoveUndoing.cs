@@ -1,18 +1,29 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Decisions;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
 /// <summary>Splits and merges: the posts are moved back. Replies that were written at their new place stay there.</summary>
-internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMoving moving, MoreReaders readers, Withdrawals withdrawals)
-    : IUndoRule
+internal sealed class MoveUndoing(
+    PostReader posts,
+    TopicReader topics,
+    PostMoving moving,
+    MoreReaders readers,
+    Withdrawals withdrawals,
+    LatestRows rows
+) : IUndoRule
 {
+    private static readonly RowOrder[] WithWords = [new(CoreTables.Poll), new(CoreTables.TopicEvent)];
+
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
         var entries = scope.Entries.Where(IsOfMove).ToLookup(entry => entry.Subject);
@@ -62,10 +73,19 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
         return later is null ? (UndoState.Possible, null) : (UndoState.Replaced, later.ById);
     }
 
-    /// <summary>The post has got an edit, or a reason for its rejection, since it left its first place.</summary>
-    private static bool HasNewWords(List<PostView> path) =>
-        path.Skip(1).Any(post => post.State.Edit is not null)
-        || (path[^1].Approval is { IsRejected: true, Reason.Length: > 0 } review && review.Reason != path[0].Approval?.Reason);
+    /// <summary>The post has got an edit, a poll, an event or a reason for its rejection since it left its first place.</summary>
+    /// <param name="now">The last post of the path, as earlier stages have left it.</param>
+    private async Task<bool> HasNewWordsAsync(List<PostView> path, PostView now)
+    {
+        foreach (var order in WithWords)
+        {
+            var latest = await rows.ReadAsync<Attached>(order, new { post = now.Id }, CancellationToken.None);
+            if (latest.Exists(row => RowOrder.IsAfter(row.Id, path[0].State.Deleted!.Id)))
+                return true;
+        }
+        return path.Skip(1).Append(now).Any(post => post.State.Edit is not null)
+            || (now.Approval is { IsRejected: true, Reason.Length: > 0 } review && review.Reason != path[0].Approval?.Reason);
+    }
 
     private async Task PlanAsync(UndoWork work, Guid source, IEnumerable<List<PostView>> paths)
     {
@@ -84,23 +104,26 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
         }
     }
 
-    /// <summary>Held posts with new words take an ordinary move afterwards, so that its refusal does not keep the others public.</summary>
+    /// <summary>Held posts with new words take an ordinary move afterwards, so that its refusal does not keep the others public.
+    /// Posts that cannot move come last, only for their refusal.</summary>
     private async Task<Outcome> ReturnAsync(UndoWork work, Guid from, List<PostView>[] paths, Guid to)
     {
-        var held = new List<Guid>();
-        foreach (var some in paths.Where(HasNewWords).Select(path => path[^1].Id).Chunk(UndoScope.ReadAtOnce))
+        var (returning, held, staying) = (new List<Guid>(), new List<Guid>(), new List<Guid>());
+        foreach (var some in paths.Chunk(UndoScope.ReadAtOnce))
         {
-            var found = await posts.FindAsync(some, work.User, CancellationToken.None);
-            held.AddRange(found.Values.Where(post => post.IsHeld && PostMoving.CanMove(post)).Select(post => post.Id));
+            var ids = some.Select(path => path[^1].Id).ToArray();
+            var found = await posts.FindAsync(ids, work.User, CancellationToken.None);
+            foreach (var path in some)
+                if (found.TryGetValue(path[^1].Id, out var now) && PostMoving.CanMove(now))
+                    (now.IsHeld && await HasNewWordsAsync(path, now) ? held : returning).Add(now.Id);
+                else
+                    staying.Add(path[^1].Id);
         }
-        var others = paths.Select(path => path[^1].Id).Except(held).ToList();
-        if (others.Count > 0)
-        {
-            var outcome = await MoveAsync(work, from, others, to, isReturn: true);
-            if (outcome.Refusal is not null || held.Count == 0)
-                return outcome;
-        }
-        return await MoveAsync(work, from, held, to, isReturn: false);
+        Outcome outcome = WriteResult.Unchanged;
+        foreach (var chosen in new[] { returning, held, staying })
+            if (chosen.Count > 0 && outcome.Refusal is null)
+                outcome = await MoveAsync(work, from, chosen, to, isReturn: chosen == returning);
+        return outcome;
     }
 
     /// <summary>It reads the topic again, because earlier stages can have changed it.</summary>
@@ -112,4 +135,6 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
         var moved = await moving.MoveAsync(work.User, topic, chosen, target, work.Reason, CancellationToken.None);
         return moved.Refusal is { } refusal ? refusal : moved.Write;
     }
+
+    private sealed record Attached(Guid Id);
 }

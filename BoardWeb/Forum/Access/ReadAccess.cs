@@ -69,8 +69,8 @@ public sealed class ReadAccess(
     public Task<PastAccess> PastIfShownAsync(Guid topic, Viewer viewer, CancellationToken cancel) =>
         database.ReadAsync(c => ReaderHistory.ReadFor(c, decisions, groups.Known, dates, topic, viewer, isShownIn: _ => true), cancel);
 
-    /// <summary>True if the post was deleted while its topic was closed to this moderator of its channel. Staff delete what is private
-    /// before they open a topic, so such a moderator can neither read nor restore it.</summary>
+    /// <summary>True if the post was deleted while its topic was rejected, removed, or closed to this moderator of its channel.
+    /// Staff delete what is private before they open a topic, so such a moderator can neither read nor restore it.</summary>
     public async Task<bool> WasDeletedUnseenAsync(PostView post, Viewer viewer, CancellationToken cancel)
     {
         if (viewer.May(Right.ReadPast) || post.State.Deleted is not { } gone || !viewer.May(Right.OverruleDeletion, post))
@@ -79,7 +79,8 @@ public sealed class ReadAccess(
             c => ReaderHistory.ReadFor(c, decisions, groups.Known, dates, post.Topic, viewer, place => viewer.Channels.Contains(place)),
             cancel
         );
-        return !past.WasOpen(gone.Id, gone.Id);
+        return !past.WasOpen(gone.Id, gone.Id)
+            || await database.ReadAsync(c => WithheldTimes.Include(c, decisions, post.Topic, [gone.Id]), cancel);
     }
 
     /// <summary>Leaves out posts that are followed by a later one of their origin. A node that has that one has them too.</summary>
