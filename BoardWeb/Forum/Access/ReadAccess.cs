@@ -80,7 +80,10 @@ public sealed class ReadAccess(
             cancel
         );
         return !past.WasOpen(gone.Id, gone.Id)
-            || await database.ReadAsync(c => WithheldTimes.Include(c, decisions, post.Topic, [gone.Id]), cancel);
+            || (
+                gone.ById != viewer.Account
+                && await database.ReadAsync(c => WithheldTimes.Include(c, decisions, post.Topic, [gone.Id]), cancel)
+            );
     }
 
     /// <summary>Leaves out posts that are followed by a later one of their origin. A node that has that one has them too.</summary>
