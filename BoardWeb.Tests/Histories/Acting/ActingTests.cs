@@ -300,6 +300,25 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
     }
 
     [Fact]
+    public async Task A_moderator_who_links_a_file_of_a_conversation_cannot_tell_it_from_a_missing_one()
+    {
+        var (_, player) = await BeginAsync(
+            """
+            Ann POST /api/v1/files?name=$word.txt bytes=$word
+            Ann POST /api/v1/conversations to=["Ben"]&title=$word&body=$word /f/$file
+            Mona POST /api/v1/channels/general/topics title=$word&body=$word /f/$file
+            """
+        );
+        player.TakesLatest = true;
+        player.Judge.AsksTwin = true;
+
+        var step = await player.TryAsync(Attempt.Parse("Mona DELETE /api/v1/files/$file")[0]);
+
+        Assert.Equal(404, step!.Answer.Status);
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+    }
+
+    [Fact]
     public async Task Cancelling_the_ride_of_another_is_found_and_a_seat_needs_no_right_to_start()
     {
         var (board, player) = await BeginAsync(

@@ -323,8 +323,10 @@ internal sealed partial class VisibleRows
             return _linked.Contains(id) || !_rows.Of("post").Any(post => _sight.IsHiddenNote(post["id"]) && LinksIn(post).Contains(id));
         if (!_sight.Moderates)
             return _linked.Contains(id) && _rows.Decided(id, "hidden") == "";
-        var places = _rows.With("file_use", "file_id", id).Select(use => use["topic_id"]).Where(place => place.Trim('0') != "").ToList();
-        return _linked.Contains(id) || places.Count == 0 || places.Exists(_sight.SeesPlace);
+        // A link by somebody else does not take a file out of a conversation.
+        var uses = _rows.With("file_use", "file_id", id).Where(use => use["author_id"] == file["author_id"]);
+        var places = uses.Select(use => use["topic_id"]).Where(place => place.Trim('0') != "").ToList();
+        return places.Count == 0 || places.Exists(_sight.SeesPlace);
     }
 
     /// <summary>Only the documents of galleries name thumbnails and originals.</summary>
