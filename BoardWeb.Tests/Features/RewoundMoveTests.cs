@@ -68,6 +68,25 @@ public sealed class RewoundMoveTests(MariaDbStage ring)
         await ada.CallAsync(isEdited ? $"DELETE posts/{copy}" : $"DELETE posts/{post}");
     }
 
+    [Fact]
+    public async Task A_removed_post_leaves_the_rewind_unfinished_until_it_is_restored()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        var ((home, _), (other, _)) = (await ada.TopicAsync("general", "Tea"), await ada.TopicAsync("general", "Coffee"));
+        Guid[] posts = [await ada.ReplyAsync(home, "Fine"), await sam.ReplyAsync(home, "Removed")];
+        await mona.CallAsync($"POST topics/{home}/move", new { to = other, posts });
+        await ada.CallAsync($"PUT accounts/{sam.Id}/removal", new { });
+
+        Assert.Equal(HttpStatusCode.Conflict, await RewindAsync(ada, mona));
+        Assert.Contains("Fine", await BodiesAsync(ada, home));
+
+        await ada.CallAsync($"DELETE accounts/{sam.Id}/removal");
+        Assert.Equal(HttpStatusCode.OK, await RewindAsync(ada, mona));
+        Assert.Contains("Removed", await BodiesAsync(ada, home));
+    }
+
     private static Task<List<string>> BodiesAsync(TestAccount reader, Guid topic) => reader.ListAsync($"topics/{topic}/posts", "body");
 
     /// <summary>A topic for members with this moderator, and a public one.</summary>

@@ -17,7 +17,7 @@ public sealed class DeletedWhileRemovedTests(MariaDbStage ring)
         await ring.AdminAsync($"PATCH channels/{club}", $"{{'moderators':{{'people':['{carl.Name}']}},'allowMoreReaders':true}}");
         await ring.A.StepAsync();
         var (topic, _) = await sam.TopicAsync($"{club}", "Removed for a while");
-        var post = await sam.ReplyAsync(topic, "Harmless");
+        var post = await ada.ReplyAsync(topic, "Harmless");
         await ada.CallAsync($"PUT accounts/{sam.Id}/removal", new { });
         await ada.CallAsync($"PUT posts/{post}", new { body = "Secret" });
         await ada.CallAsync($"DELETE posts/{post}");

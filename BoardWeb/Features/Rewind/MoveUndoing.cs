@@ -104,11 +104,11 @@ internal sealed class MoveUndoing(
         }
     }
 
-    /// <summary>Held posts with new words take an ordinary move afterwards, so that its refusal does not keep the others public.
-    /// Posts that cannot move come last, only for their refusal.</summary>
+    /// <summary>Held posts with new words take an ordinary move afterwards, so that its refusal does not keep the others public.</summary>
     private async Task<Outcome> ReturnAsync(UndoWork work, Guid from, List<PostView>[] paths, Guid to)
     {
-        var (returning, held, staying) = (new List<Guid>(), new List<Guid>(), new List<Guid>());
+        var (returning, held) = (new List<Guid>(), new List<Guid>());
+        string? whyOneStays = null;
         foreach (var some in paths.Chunk(UndoScope.ReadAtOnce))
         {
             var ids = some.Select(path => path[^1].Id).ToArray();
@@ -117,13 +117,13 @@ internal sealed class MoveUndoing(
                 if (found.TryGetValue(path[^1].Id, out var now) && PostMoving.CanMove(now))
                     (now.IsHeld && await HasNewWordsAsync(path, now) ? held : returning).Add(now.Id);
                 else
-                    staying.Add(path[^1].Id);
+                    whyOneStays = now is { IsRemoved: true } ? T["PostRemoved"] : T["PostDeleted"];
         }
         Outcome outcome = WriteResult.Unchanged;
-        foreach (var chosen in new[] { returning, held, staying })
+        foreach (var chosen in new[] { returning, held })
             if (chosen.Count > 0 && outcome.Refusal is null)
                 outcome = await MoveAsync(work, from, chosen, to, isReturn: chosen == returning);
-        return outcome;
+        return outcome.Refusal is null && whyOneStays is not null ? Refusal.Conflict(whyOneStays) : outcome;
     }
 
     /// <summary>It reads the topic again, because earlier stages can have changed it.</summary>
