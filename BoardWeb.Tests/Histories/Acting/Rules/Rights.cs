@@ -157,7 +157,14 @@ internal sealed partial class Rights(Step step)
             || row.Table == "mention"
             || (Me.Administers && row["value"] == "reader" && IsDerived(row))
             || (row.Table == "topic" && IsMove)
+            // A secret vote withdraws those of the person's other accounts (docs/accounts.md).
+            || (row.Table == "secret_vote" && row["choices"] == "" && IsMineByProvenMerge(author))
         );
+
+    private bool IsMineByProvenMerge(string account) =>
+        Rows.Decided(account, "account-merged") is [_, ..] target
+        && Rows.Decisions(account, "account-claimed").Any(claim => claim["value"] == target)
+        && (target == Me.Account || IsMineByProvenMerge(target));
 
     private bool SkipsWordList(Row row) =>
         !Me.IsStaff
