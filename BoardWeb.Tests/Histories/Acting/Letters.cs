@@ -11,7 +11,7 @@ using MimeKit;
 namespace Connect.BoardWeb.Tests.Histories.Acting;
 
 /// <summary>A notification that somebody has got by email, and can answer at any later time.</summary>
-internal sealed record KeptLetter(string Account, MimeMessage Message, BoardState Then, string Topic);
+internal sealed record KeptLetter(string Account, MimeMessage Message, BoardState Then, string Topic, string Post);
 
 /// <summary>The emails of a history. They reach the board where its mailbox hands them over.</summary>
 internal sealed class Letters
@@ -39,7 +39,7 @@ internal sealed class Letters
                 var message = await InTimeAsync(() => calls.MessageAsync(to.Account, call, source, default));
                 var mail = await InTimeAsync(() => node.Service<PostMailer>().MakeAsync(to.Account, to.Address, message, Inbox, default));
                 if (mail.ReplyTo.Count > 0)
-                    Kept.Add(new(mention["account_id"], mail, step.After, mention["topic_id"]));
+                    Kept.Add(new(mention["account_id"], mail, step.After, mention["topic_id"], mention["post_id"]));
             }
         }
     }

@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Tests.Histories.Acting;
 internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncDisposable
 {
     private HistoryBoard? _board;
-    private (BoardState State, string Account)? _filledFor;
+    private (BoardState State, string Account, string? MailedPost)? _filledFor;
 
     /// <summary>Its rows, by their contents.</summary>
     private Dictionary<string, Row> _rows = [];
@@ -42,8 +42,8 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
     /// <summary>Call it before the first board gets the request.</summary>
     public async Task<Answer> AnswerAsync(Request request)
     {
-        if (_filledFor != (first.State, request.Sender.Account))
-            await FillAsync(first.State, request.Sender.Account);
+        if (_filledFor != (first.State, request.Sender.Account, request.Answered?.Post))
+            await FillAsync(first.State, request.Sender.Account, request.Answered?.Post);
         _board!.Node.Service<Node.Database.Uuid7>().Observe(first.Board.Node.Service<Node.Database.Uuid7>().Next());
         await Task.WhenAll(first.Board.CountHeldGrantsAsync(), _board.CountHeldGrantsAsync());
         // Pages count posts in the search index, and leave out the numbers of the menu unless the feed has just made a step.
@@ -104,15 +104,15 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
     )]
     private static partial Regex Fresh();
 
-    private async Task FillAsync(BoardState state, string account)
+    private async Task FillAsync(BoardState state, string account, string? mailedPost)
     {
-        var visible = new VisibleRows(state.Written, PersonOf(state, account));
+        var visible = new VisibleRows(state.Written, PersonOf(state, account), mailedPost);
         var current = state.Written.Reverse().DistinctBy(row => (row.Table, row["id"]));
         var wanted = current.Select(row => IsNoSecret(row) ? row : visible.Of(row)).OfType<Row>().ToDictionary(row => row.Contents);
         await (_board is null ? replica.ClearAsync() : replica.RemoveAsync(_rows.Values.Where(row => !wanted.ContainsKey(row.Contents))));
         await replica.ApplyAsync(wanted.Values.Where(row => !_rows.ContainsKey(row.Contents)));
         _rows = wanted;
-        _filledFor = (state, account);
+        _filledFor = (state, account, mailedPost);
         if (_board is null)
             _board = await first.StartOnAsync(replica);
         else

@@ -95,11 +95,15 @@ internal sealed partial class VisibleRows
     private readonly HashSet<string> _inOwnRows,
         _linked;
 
-    public VisibleRows(IEnumerable<Row> rows, Person reader)
+    /// <param name="mailedPost">The post whose email the reader answers.</param>
+    public VisibleRows(IEnumerable<Row> rows, Person reader, string? mailedPost = null)
     {
         _rows = new(rows);
         _sight = new(_rows, reader);
         _known = KnownThings.Of(_sight);
+        // The email about a first post names only its topic. Without that post, another known one would count as the first.
+        if (_rows.Find("post", mailedPost ?? "") is { } mailed && _known.Contains(mailed["topic_id"]) && !_sight.IsHiddenNote(mailed["id"]))
+            _known.Add(mailed["id"]);
         _inOwnRows = [.. _rows.All.Where(IsMine).SelectMany(row => row.Values.Keys.Select(column => row[column]))];
         _linked = [.. _rows.All.Where(row => !IsAboutFile(row)).Select(Of).OfType<Row>().SelectMany(LinksIn)];
     }
