@@ -24,6 +24,8 @@ internal sealed record NewReaders
             else if (FaultOf(step, placed, past) is { } fault)
                 faults.Add($"{fault}: {placed.Word} in {placed.Row}");
             var agreed = IsRestoredWithConsent(step, placed) ? WithoutRemovals(step.After, placed) : placed.Shown;
+            if (IsImportedForEarlierReaders(step, placed))
+                agreed = placed.Place;
             // The question for a restored post or file is about all readers of its topic, also if that is hidden.
             var isAsked = IsRestoredWithConsent(step, placed) && step.Rows.Exists(row => RestoredBy(row) == placed.Row["id"]);
             var place = isAsked ? placed.Place : agreed;
@@ -37,6 +39,10 @@ internal sealed record NewReaders
         request.Agrees
         || request.Is("chooses")
         || (request.IsApi && (request.Method == "PATCH" || request.Path.EndsWith("/restore", StringComparison.Ordinal)));
+
+    /// <summary>An imported post has its own date, so it was not written for moderators even if its topic is hidden now.</summary>
+    private static bool IsImportedForEarlierReaders(Step step, PlacedWord placed) =>
+        step.Request.Path == "/api/v1/import" && placed.Row.Table == "post" && IsTyped(step, placed);
 
     /// <summary>That consent holds also if a removal still keeps the post, file or topic from its readers.</summary>
     private static bool IsRestoredWithConsent(Step step, PlacedWord placed) =>

@@ -175,9 +175,15 @@ internal sealed partial class Rights(Step step)
             ListedWord,
             StringComparison.Ordinal
         )
-        && Rows.With("decision", "property", "word").LastOrDefault()?["value"].Split(':') is ["wait" or "refuse", _]
+        && Rows.With("decision", "property", "word").LastOrDefault()?["value"].Split(':') is [var effect, _]
+        && (effect == "refuse" || (effect == "wait" && !IsMessageForModerators(row)))
         && step.Decision("waits") is null
         && !HadListedWord(row);
+
+    /// <summary>Such a message is not held, because moderators read it at once (docs/private-places.md).</summary>
+    private bool IsMessageForModerators(Row row) =>
+        row.Table == "post"
+        && Rows.With("participant", "topic_id", row["topic_id"]).LastOrDefault(p => p["account_id"] == Sight.Moderators)?["present"] == "1";
 
     /// <summary>An edit can keep a listed word.</summary>
     private bool HadListedWord(Row row)
