@@ -81,13 +81,17 @@ public sealed partial class Addressees(AccountReader accounts, GroupDirectory gr
 
     /// <summary>Somebody whose posts are held for review reaches only moderators, whoever else takes part. Null if the user can write to
     /// these people.</summary>
-    public async Task<Refusal?> WhyNotHeldAsync(ClaimsPrincipal user, string field, IEnumerable<Guid> people, CancellationToken cancel)
+    public async Task<Refusal?> WhyNotHeldAsync(ClaimsPrincipal user, string field, IEnumerable<Guid> people, CancellationToken cancel) =>
+        await members.IsHeldAsync(user, cancel) && !await AreStaffAsync(user, people, cancel)
+            ? Refusal.Invalid(field, T["NewMemberNotPrivate"])
+            : null;
+
+    /// <summary>True if all of these people but the user are moderators.</summary>
+    public async Task<bool> AreStaffAsync(ClaimsPrincipal user, IEnumerable<Guid> people, CancellationToken cancel)
     {
         List<Guid> others = [.. people.Where(p => p != Conversations.Moderators && p != Identity.AccountOf(user))];
-        if (others.Count == 0 || !await members.IsHeldAsync(user, cancel))
-            return null;
-        var staff = (await accounts.FindAsync(others, cancel)).Count(account => ViewerOf(account).May(Right.ReadMessagesToStaff));
-        return staff == others.Count ? null : Refusal.Invalid(field, T["NewMemberNotPrivate"]);
+        return others.Count == 0
+            || (await accounts.FindAsync(others, cancel)).Count(a => ViewerOf(a).May(Right.ReadMessagesToStaff)) == others.Count;
     }
 
     private static string? WhyNotPerson(string name, List<AccountView> found)

@@ -45,6 +45,10 @@ public sealed class Participants(
     public Task<Refusal?> WhyNotWriteAsync(ClaimsPrincipal user, IEnumerable<Guid> people, CancellationToken cancel) =>
         addressees.WhyNotHeldAsync(user, "body", people, cancel);
 
+    /// <inheritdoc cref="Addressees.AreStaffAsync"/>
+    public Task<bool> AreStaffAsync(ClaimsPrincipal user, IEnumerable<Guid> people, CancellationToken cancel) =>
+        addressees.AreStaffAsync(user, people, cancel);
+
     /// <summary>The participants of a conversation, also <see cref="Conversations.Moderators"/>; empty for other topics.</summary>
     public Task<IReadOnlySet<Guid>> PeopleAsync(Guid topic, CancellationToken cancel) => access.PeopleAsync(topic, cancel);
 

@@ -488,9 +488,11 @@ public sealed class Posting(
     {
         if (reviewed.HeldFor is not { } held)
             return null;
-        return people.Contains(Conversations.Moderators)
+        // A report adds the moderators, and must not let listed words through to the others.
+        var word = Approval.WordOf(held);
+        return people.Contains(Conversations.Moderators) && (word is null || await participants.AreStaffAsync(user, people, cancel))
             ? await participants.WhyNotWriteAsync(user, people, cancel)
-            : Refusal.OfBody(Approval.WordOf(held) is { } word ? T["WordRefused", word] : T["NewMemberNotPrivate"]);
+            : Refusal.OfBody(word is not null ? T["WordRefused", word] : T["NewMemberNotPrivate"]);
     }
 
     /// <summary>Only readers of the topic can download the files that its author uses in it.</summary>

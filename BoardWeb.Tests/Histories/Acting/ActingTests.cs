@@ -319,6 +319,39 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
     }
 
     [Fact]
+    public async Task Showing_a_topic_asks_if_an_old_post_was_imported_while_it_was_hidden()
+    {
+        var (_, player) = await BeginAsync(
+            """
+            Ann POST /api/v1/channels/general/topics title=$word&body=$word
+            Max PATCH /api/v1/topics/$topic hidden=true
+            Ada POST /api/v1/import {"type":"post","id":"$oldId","topic":"$topic","author":"$Ben","body":"$word"}
+            Max POST /api/v1/decisions action=show&ids=["$topic"]
+            """
+        );
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+        Assert.Contains("has got new content", Report(1, player.Judge), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_report_lets_no_listed_word_into_a_conversation()
+    {
+        var (_, player) = await BeginAsync(
+            """
+            Ann POST /api/v1/conversations to=["Ben"]&title=$word&body=$word
+            Ben POST /api/v1/posts/$post/reports reason=$word
+            """
+        );
+        player.TakesLatest = true;
+
+        var step = await player.TryAsync(Attempt.Parse("Ben POST /api/v1/topics/$topic/posts body=$word lottery")[0]);
+
+        Assert.Equal(422, step!.Answer.Status);
+        Assert.Empty(step.Rows);
+    }
+
+    [Fact]
     public async Task Cancelling_the_ride_of_another_is_found_and_a_seat_needs_no_right_to_start()
     {
         var (board, player) = await BeginAsync(

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -308,7 +309,12 @@ public sealed class MoreReaders(
                 : "TRUE"
             let isShown = table == CoreTables.Post ? IsNoNote("x.id") : "TRUE"
             select $"EXISTS (SELECT 1 FROM {rows} AND {isShown} AND x.id > @since AND {ValidId.Is("x.id")} AND {adds})";
+        // Imported rows keep their earlier times. These say enough if the decision was imported too.
+        var isImported = $"""
+            EXISTS (SELECT 1 FROM decision d JOIN import_note x ON x.topic_id = @topic AND x.id > @since
+              WHERE d.id = @since AND d.node <> {ImportedRow.Origin} AND {IdMarks.Has("x.id", NewImportNote.OfImport)})
+            """;
         var parameters = new { topic = Ids.Bytes(topic), since = Ids.Bytes(since) };
-        return database.ReadAsync(c => c.ExecuteScalar<bool>($"SELECT {string.Join(" OR ", queries)}", parameters), cancel);
+        return database.ReadAsync(c => c.ExecuteScalar<bool>($"SELECT {string.Join(" OR ", queries)} OR {isImported}", parameters), cancel);
     }
 }

@@ -132,7 +132,7 @@ public sealed class BoardImport(
         var result = await writes.WriteAsync(
             new(next =>
                 [
-                    .. topics.Select(t => new NewImportNote(next(), t)),
+                    .. topics.Select(t => new NewImportNote(IdMarks.With(next(), NewImportNote.OfImport), t)),
                     .. logged.Select(entry => new NewDecision(next(), entry.Account, entry.Property, entry.Value, by, "")),
                     .. unused.SelectMany(channel => UnusedDefaults.Deletion(next, channel, by)),
                     .. missing.Select(RestrictionOf).Distinct().SelectMany(kind => NewRestriction.Of(writes, next, kind)),

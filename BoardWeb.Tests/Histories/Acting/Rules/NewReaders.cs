@@ -24,8 +24,7 @@ internal sealed record NewReaders
             else if (FaultOf(step, placed, past) is { } fault)
                 faults.Add($"{fault}: {placed.Word} in {placed.Row}");
             var agreed = IsRestoredWithConsent(step, placed) ? WithoutRemovals(step.After, placed) : placed.Shown;
-            if (IsImportedForEarlierReaders(step, placed))
-                agreed = placed.Place;
+            past = past with { Shown = With(past.Shown, AppointedFor(step, placed, past)) };
             // The question for a restored post or file is about all readers of its topic, also if that is hidden.
             var isAsked = IsRestoredWithConsent(step, placed) && step.Rows.Exists(row => RestoredBy(row) == placed.Row["id"]);
             var place = isAsked ? placed.Place : agreed;
@@ -40,9 +39,17 @@ internal sealed record NewReaders
         || request.Is("chooses")
         || (request.IsApi && (request.Method == "PATCH" || request.Path.EndsWith("/restore", StringComparison.Ordinal)));
 
-    /// <summary>An imported post has its own date, so it was not written for moderators even if its topic is hidden now.</summary>
-    private static bool IsImportedForEarlierReaders(Step step, PlacedWord placed) =>
-        step.Request.Path == "/api/v1/import" && placed.Row.Table == "post" && IsTyped(step, placed);
+    /// <summary>The question about new moderators of a channel names its deleted posts. Those for fewer readers stay closed.</summary>
+    private static Audience[] AppointedFor(Step step, PlacedWord placed, Past past)
+    {
+        if (!step.Request.Agrees || placed.Row.Table != "post" || !Array.Exists(past.Places, place => place.Key == placed.Place.Key))
+            return [];
+        var channel = step.After.ChannelOf(placed.Row["topic_id"]);
+        var appoints = step.Rows.Exists(d => d["subject_id"] == channel && d["property"].StartsWith("mod-", StringComparison.Ordinal));
+        return appoints && step.After.Rows.Deletion(placed.Row) is not null && !step.After.Has(placed.Row["id"], "waits")
+            ? [placed.Place.Within(step.After.ModeratorsOf(channel))]
+            : [];
+    }
 
     /// <summary>That consent holds also if a removal still keeps the post, file or topic from its readers.</summary>
     private static bool IsRestoredWithConsent(Step step, PlacedWord placed) =>
@@ -89,7 +96,7 @@ internal sealed record NewReaders
     /// <summary>A reply by email is written for those who read the topic when it was mailed. New members and staff do not count.</summary>
     private static IEnumerable<string> OfMail(Step step)
     {
-        if (step.Request.Answered is not var (_, _, then, topic) || step.Rows.Find(row => row.Table == "post") is not { } reply)
+        if (step.Request.Answered is not var (_, _, then, topic, _) || step.Rows.Find(row => row.Table == "post") is not { } reply)
             return [];
         var (now, expected) = (step.After, ReadersOf(then, topic));
         if (now.Rows.Decided(reply["id"], "waits") == "staff")

@@ -180,10 +180,14 @@ internal sealed partial class Rights(Step step)
         && step.Decision("waits") is null
         && !HadListedWord(row);
 
-    /// <summary>Such a message is not held, because moderators read it at once (docs/private-places.md).</summary>
+    /// <summary>A message that only moderators get is not held (docs/private-places.md).</summary>
     private bool IsMessageForModerators(Row row) =>
         row.Table == "post"
-        && Rows.With("participant", "topic_id", row["topic_id"]).LastOrDefault(p => p["account_id"] == Sight.Moderators)?["present"] == "1";
+        && Rows.With("participant", "topic_id", row["topic_id"])
+            .GroupBy(each => each["account_id"])
+            .Where(person => person.Last()["present"] == "1" && person.Key != Me.Account && !State.HasStaffRole(person.Key))
+            .Select(person => person.Key)
+            .SequenceEqual([Sight.Moderators]);
 
     /// <summary>An edit can keep a listed word.</summary>
     private bool HadListedWord(Row row)
