@@ -311,7 +311,7 @@ public sealed class MoreReaders(
             select $"EXISTS (SELECT 1 FROM {rows} AND {isShown} AND x.id > @since AND {ValidId.Is("x.id")} AND {adds})";
         // Imported rows keep their earlier times. These say enough if the decision was imported too.
         var isImported = $"""
-            EXISTS (SELECT 1 FROM decision d JOIN import_note x ON x.topic_id = @topic AND x.id > @since
+            EXISTS (SELECT 1 FROM decision d JOIN import_note x ON x.topic_id = @topic AND x.id > @since AND {ValidId.Is("x.id")}
               WHERE d.id = @since AND d.node <> {ImportedRow.Origin} AND {IdMarks.Has("x.id", NewImportNote.OfImport)})
             """;
         var parameters = new { topic = Ids.Bytes(topic), since = Ids.Bytes(since) };

@@ -124,6 +124,8 @@ public sealed class BoardImport(
             ? await database.ReadAsync(c => UnusedDefaults.ChannelsReplacedBy(c, missing), cancel)
             : [];
         var topics = await database.ReadAsync(c => TopicsOf(c, missing), cancel);
+        var notes = missing.Where(r => r.Table == CoreTables.Decision && r["value"] is Approval.ForStaff).Select(r => r.IdIn("subject_id"));
+        var grown = missing.Where(r => r.Table == CoreTables.Post).ExceptBy(notes, r => r.Id).Select(r => r.IdIn("topic_id")).ToHashSet();
         var logged = await database.ReadAsync(c => ImportedAuthors.ToLog(feed, c, missing, by, time.GetUtcNow()), cancel);
         var merges = writes.AllHave(MergedAccounts.Step) ? await database.ReadAsync(c => UnusedDefaults.Merges(c, missing), cancel) : [];
         logged.AddRange(merges);
@@ -132,7 +134,7 @@ public sealed class BoardImport(
         var result = await writes.WriteAsync(
             new(next =>
                 [
-                    .. topics.Select(t => new NewImportNote(IdMarks.With(next(), NewImportNote.OfImport), t)),
+                    .. topics.Select(t => new NewImportNote(grown.Contains(t) ? IdMarks.With(next(), NewImportNote.OfImport) : next(), t)),
                     .. logged.Select(entry => new NewDecision(next(), entry.Account, entry.Property, entry.Value, by, "")),
                     .. unused.SelectMany(channel => UnusedDefaults.Deletion(next, channel, by)),
                     .. missing.Select(RestrictionOf).Distinct().SelectMany(kind => NewRestriction.Of(writes, next, kind)),

@@ -45,7 +45,9 @@ internal sealed record NewReaders
         if (!step.Request.Agrees || placed.Row.Table != "post" || !Array.Exists(past.Places, place => place.Key == placed.Place.Key))
             return [];
         var channel = step.After.ChannelOf(placed.Row["topic_id"]);
-        var appoints = step.Rows.Exists(d => d["subject_id"] == channel && d["property"].StartsWith("mod-", StringComparison.Ordinal));
+        var appoints = step.Rows.Exists(d =>
+            d["subject_id"] == channel && d["property"].StartsWith("mod-", StringComparison.Ordinal) && d["value"] is ['+', ..]
+        );
         return appoints && step.After.Rows.Deletion(placed.Row) is not null && !step.After.Has(placed.Row["id"], "waits")
             ? [placed.Place.Within(step.After.ModeratorsOf(channel))]
             : [];
