@@ -32,6 +32,7 @@ public sealed record Imported(int Written, int Known, IReadOnlyList<RefusedObjec
 public sealed class BoardImport(
     BoardDatabase database,
     ChangeFeed feed,
+    DecisionReader decisions,
     WriteBatcher writes,
     ImportedContents contents,
     IEnumerable<Table> tables,
@@ -124,8 +125,7 @@ public sealed class BoardImport(
             ? await database.ReadAsync(c => UnusedDefaults.ChannelsReplacedBy(c, missing), cancel)
             : [];
         var topics = await database.ReadAsync(c => TopicsOf(c, missing), cancel);
-        var notes = missing.Where(r => r.Table == CoreTables.Decision && r["value"] is Approval.ForStaff).Select(r => r.IdIn("subject_id"));
-        var grown = missing.Where(r => r.Table == CoreTables.Post).ExceptBy(notes, r => r.Id).Select(r => r.IdIn("topic_id")).ToHashSet();
+        var grown = await database.ReadAsync(c => GrownTopics.Of(c, decisions, missing), cancel);
         var logged = await database.ReadAsync(c => ImportedAuthors.ToLog(feed, c, missing, by, time.GetUtcNow()), cancel);
         var merges = writes.AllHave(MergedAccounts.Step) ? await database.ReadAsync(c => UnusedDefaults.Merges(c, missing), cancel) : [];
         logged.AddRange(merges);
