@@ -70,8 +70,9 @@ internal sealed class BoardState(IReadOnlyList<Row> written)
 
     public bool HasStaffRole(string account) => RoleOf(account) is "moderator" or "administrator";
 
-    /// <summary>The account to which the posts of this one belong after all merges.</summary>
-    public string OwnerOf(string account) => Rows.Decided(account, "account-merged") is [_, ..] into ? OwnerOf(into) : account;
+    /// <summary>The account to which the posts of this one belong after all merges. Closing a merged account ends its merge.</summary>
+    public string OwnerOf(string account) =>
+        Rows.Decided(account, "account-merged") is [_, ..] into && !Has(account, "erased") ? OwnerOf(into) : account;
 
     public bool IsInMerge(string account) => Accounts.Exists(other => other != account && OwnerOf(other) == OwnerOf(account));
 
