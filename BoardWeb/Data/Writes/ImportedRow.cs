@@ -24,7 +24,7 @@ public sealed record NewImportNote(Guid Id, Guid Topic) : NewRow(Id, CoreTables.
     public const byte OfEffect = 0x71,
         OfRecord = 0x72;
 
-    /// <summary>The mark for a topic to which an import adds posts, edits, polls or events.</summary>
+    /// <summary>The mark for a topic to which an import adds posts, or rows that their readers see.</summary>
     public const byte OfImport = 0x73;
 
     public static bool IsOfDecision(Table table, Guid id) => table == CoreTables.ImportNote && IdMarks.Of(id) is OfEffect or OfRecord;

@@ -15,7 +15,7 @@ internal static class GrownTopics
     public static HashSet<Guid> Of(DbConnection connection, DecisionReader decisions, List<ImportedRow> rows)
     {
         var topics = rows.Where(r => r.Table == CoreTables.Post).ToDictionary(r => r.Id, r => r.IdIn("topic_id"));
-        foreach (var post in StoredRows.OfPosts(connection, rows.Where(AddsToPost).Select(r => r.IdIn("post_id"))))
+        foreach (var post in StoredRows.OfPosts(connection, rows.Where(AddsToPost).Select(r => r.IdIn(r.Table.Place.Column!))))
             topics[post.Id] = post.Place;
         if (topics.Count == 0)
             return [];
@@ -31,5 +31,5 @@ internal static class GrownTopics
     private static bool AddsToPost(ImportedRow row) =>
         row.Table == CoreTables.PostRevision
             ? row["kind"] is RevisionKind.Edit or RevisionKind.Restore
-            : row.Table == CoreTables.Poll || row.Table == CoreTables.TopicEvent;
+            : row.Table.Place.Kind == PlaceKind.Post && row.Table != CoreTables.Report;
 }
