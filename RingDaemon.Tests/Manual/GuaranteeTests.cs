@@ -35,6 +35,17 @@ public sealed partial class GuaranteeTests
             select rows.Key
         );
 
+    [Fact]
+    public async Task The_default_run_leaves_to_the_full_one_only_tests_that_are_recorded_as_slow()
+    {
+        var costs = File.ReadAllText(Path.Combine(Programs.Repository, "config/tests/costs.json"));
+        var (usual, full) = (await ListAsync(), await ListAsync("--full"));
+
+        Assert.ProperSubset(full, usual);
+        Assert.All(full.Except(usual), test => Assert.Contains($".{test}\":", costs, StringComparison.Ordinal));
+        Assert.Contains("A_new_member_quotes_formats_and_uploads_over_the_page_of_a_phone", usual);
+    }
+
     /// <summary>The rows of all tables. An empty first cell continues the promise above it.</summary>
     private static List<Row> Rows()
     {
