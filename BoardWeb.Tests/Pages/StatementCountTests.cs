@@ -10,13 +10,14 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Pages;
 
-/// <summary>Channels, topics, people and rights come from memory. Each page would need dozens of statements otherwise.</summary>
+/// <summary>Channels, topics, people and rights come from memory. Each page would need dozens of statements otherwise. <see
+/// cref="RequestBudgetTests"/> has the usual requests.</summary>
 public sealed class StatementCountTests(MariaDbStage ring)
 {
     /// <summary>The reader has unread topics, as most readers have. One statement asks whether anything has arrived. Simultaneous requests
     /// share it.</summary>
     [Fact]
-    public async Task Pages_and_posts_of_a_member_need_few_SQL_statements()
+    public async Task Further_pages_of_a_member_need_few_SQL_statements()
     {
         // A post whose id is ahead of the clock needs a further step of the feed. An earlier test can have caused such ids.
         await ring.ClocksAgreeAsync();
@@ -25,10 +26,9 @@ public sealed class StatementCountTests(MariaDbStage ring)
         var profile = (await reader.GoAsync("/")).QuerySelector(".me")!.GetAttribute("href")!;
         await ring.TopicAsync("Unread");
         var topic = await ring.TopicAsync("A quiet topic");
-        await MeasureAsync("/", 1);
+        await reader.GoAsync($"/t/{topic}");
         await MeasureAsync("/c/general", 1);
         await MeasureAsync("/unread", 1);
-        await MeasureAsync($"/t/{topic}", 1);
         await MeasureAsync("/notifications", 3);
         await MeasureAsync(profile, 2);
         // A post in a long unread topic is read once for all pages. It is not counted for each reader.
@@ -44,12 +44,6 @@ public sealed class StatementCountTests(MariaDbStage ring)
             await other.GoAsync($"/t/{topic}");
             await ring.A.Service<ChangeFeed>().LatestAsync(default); // for the heartbeats that arrived while that page was rendered
             return () => reader.GoAsync($"/t/{topic}");
-        });
-        var post = 0;
-        await CountAsync("a post from a form, and the next page", 13, async () =>
-        {
-            await reader.GoAsync($"/t/{topic}");
-            return () => reader.SendAsync("#reply", ("Body", $"Post {post++}"));
         });
 
         async Task PostElsewhereAsync() =>

@@ -9,15 +9,14 @@ namespace Connect.BoardWeb.Tests.Stage;
 /// </summary>
 public sealed class SqlTrace : IDisposable
 {
-    private readonly Activity _activity = new(nameof(SqlTrace));
     private readonly ActivityListener _listener;
     private readonly ConcurrentQueue<string> _statements = new();
 
     /// <param name="thread">Also records the statements of the thread with this id; null for none.</param>
     public SqlTrace(int? thread = null)
     {
-        _activity.SetIdFormat(ActivityIdFormat.W3C);
-        _activity.Start();
+        Activity.SetIdFormat(ActivityIdFormat.W3C);
+        Activity.Start();
         _listener = new()
         {
             ShouldListenTo = source => source.Name == "MySqlConnector",
@@ -31,8 +30,11 @@ public sealed class SqlTrace : IDisposable
         };
         ActivitySource.AddActivityListener(_listener);
 
-        bool IsRecorded(ActivityTraceId trace) => trace == _activity.TraceId || Environment.CurrentManagedThreadId == thread;
+        bool IsRecorded(ActivityTraceId trace) => trace == Activity.TraceId || Environment.CurrentManagedThreadId == thread;
     }
+
+    /// <summary>Work is recorded while this or one of its children is the current activity.</summary>
+    public Activity Activity { get; } = new(nameof(SqlTrace));
 
     /// <summary>One entry for each round trip. It can have several statements.</summary>
     public IReadOnlyCollection<string> Statements => _statements;
@@ -40,6 +42,6 @@ public sealed class SqlTrace : IDisposable
     public void Dispose()
     {
         _listener.Dispose();
-        _activity.Dispose();
+        Activity.Dispose();
     }
 }

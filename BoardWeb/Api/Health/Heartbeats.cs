@@ -72,7 +72,7 @@ public sealed class Heartbeats(
     {
         while (true)
         {
-            _worked = await BeatAsync(stoppingToken);
+            await BeatAsync(stoppingToken);
             // Without the feed, no permission can be checked, so posts fail too.
             var stuck = _worked && feed.Fault is { } fault ? new HeartbeatFault($"New rows cannot be read: {fault}", 0) : null;
             var report = Report with
@@ -88,7 +88,9 @@ public sealed class Heartbeats(
         }
     }
 
-    private async Task<bool> BeatAsync(CancellationToken cancel)
+    /// <summary>One heartbeat, which sets <see cref="Report"/>. One call at a time, so others can call it only while the service is
+    /// stopped.</summary>
+    public async Task BeatAsync(CancellationToken cancel)
     {
         _postsFailed |= PostsFail(); // until a heartbeat has proven the opposite
         var visit = new Visit(ring.SchemaStep >= BoardSchema.HeartbeatStep, _postsFailed, !_worked);
@@ -116,7 +118,7 @@ public sealed class Heartbeats(
             _writing.Failed(Now, fault);
         _postsFailed &= fault is not null;
         Report = new(_reading.At(Now), _writing.At(Now), visit.Rows is { } rows ? _ages.Look(Now, rows) : Report.Heard);
-        return fault is null;
+        _worked = fault is null;
     }
 
     /// <summary>On the database thread.</summary>

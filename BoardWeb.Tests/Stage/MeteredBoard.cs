@@ -1,0 +1,134 @@
+using System.Diagnostics;
+using Connect.BoardWeb.Api.Health;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Reading.Notifications;
+using Connect.Node.Settings;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Connect.BoardWeb.Tests.Stage;
+
+/// <param name="Statements">One entry for each round trip.</param>
+internal sealed record Cost(IReadOnlyList<string> Statements, long Bytes);
+
+/// <summary>
+/// A board on a server of its own, whose statements and allocations are counted. Its periodic work is stopped, and runs only when a test
+/// asks for it. So what a request costs does not depend on the speed of the machine.
+/// </summary>
+internal sealed class MeteredBoard : IAsyncDisposable
+{
+    /// <summary>Jobs with a longer period are no part of an idle second.</summary>
+    private static readonly TimeSpan LongestPeriod = TimeSpan.FromSeconds(10);
+
+    private readonly Server _server;
+    private readonly SqlTrace _sql = new();
+    private readonly AllocationTrace _allocations;
+
+    private MeteredBoard(Server server) => (_server, _allocations) = (server, new(_sql.Activity.TraceId));
+
+    public BoardNode Node { get; private set; } = null!;
+
+    public static async Task<MeteredBoard> StartAsync()
+    {
+        var server = await Server.StartAsync(Engine.MariaDB);
+        await BoardNode.CreateRingAsync(server);
+        var board = new MeteredBoard(server);
+        Activity.Current = null;
+        // The writer and the queue of read marks inherit the trace. Pages get one connection, because each prepares its own statements.
+        await board.TracedAsync(async () =>
+            board.Node = await BoardNode.StartAsync(server, "n1", s => s.Database.MaxConnections = 5, services: LetServicesEnd)
+        );
+        await board.Node.ReadyAsync();
+        foreach (var service in board.Node.App.Services.GetServices<IHostedService>().OfType<BackgroundService>())
+        {
+            if (service is not ReadMarks)
+                await service.StopAsync(CancellationToken.None);
+            // Readiness needs these, and they send no statements. They go on outside the trace.
+            if (service is DaemonProbe or DatabaseProbe or PauseWatch)
+                await service.StartAsync(CancellationToken.None);
+        }
+        return board;
+    }
+
+    /// <summary>A client whose requests are counted. Its own work is not.</summary>
+    public HttpClient Client()
+    {
+        var http = Node.Client();
+        http.DefaultRequestHeaders.Add("traceparent", _sql.Activity.Id);
+        return http;
+    }
+
+    /// <summary>What the board does during this work. Its memory is current at the start, as on a running board.</summary>
+    public async Task<Cost> MeasureAsync(Func<Task> work)
+    {
+        await TickAsync();
+        await Node.Service<ChangeFeed>().LatestAsync(CancellationToken.None);
+        var (bytes, statements) = (_allocations.Bytes, _sql.Statements.Count);
+        await work();
+        bytes = _allocations.Bytes - bytes;
+        return new([.. _sql.Statements.Skip(statements)], bytes);
+    }
+
+    /// <summary>A second without requests, in which all frequent jobs are due that do not wait for work.</summary>
+    public async Task<Cost> MeasureIdleSecondAsync()
+    {
+        // The feed reads the latest rows again until they are settled.
+        var feed = Node.Service<ChangeFeed>();
+        await Wait.UntilAsync(
+            async () =>
+            {
+                await TickAsync();
+                return feed.Seen.Origins.SequenceEqual(feed.Settled.Origins);
+            },
+            "all rows are settled"
+        );
+        using var end = new CancellationTokenSource();
+        List<string> runs =
+        [
+            .. Node
+                .App.Services.GetServices<IJobSource>()
+                .SelectMany(source => source.Jobs)
+                .Where(job => job.Period <= LongestPeriod && job.WaitForWork(end.Token).IsCompleted)
+                .SelectMany(job => Enumerable.Repeat(job.Name, (int)Math.Ceiling(1 / job.Period.TotalSeconds))),
+        ];
+        await end.CancelAsync();
+        return await MeasureAsync(() =>
+            TracedAsync(async () =>
+            {
+                await TickAsync();
+                foreach (var job in runs)
+                    await Node.Service<JobRunner>().RunAsync(job, CancellationToken.None);
+            })
+        );
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Node.DisposeAsync();
+        await _server.DisposeAsync();
+        _allocations.Dispose();
+        _sql.Dispose();
+    }
+
+    /// <summary>The host takes a service that ends for a failure.</summary>
+    private static void LetServicesEnd(IServiceCollection services) =>
+        services
+            .Configure<HostOptions>(host => host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore)
+            .AddLogging(log => log.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None));
+
+    /// <summary>What the loops of the board do once a second.</summary>
+    private async Task TickAsync()
+    {
+        await Node.Service<Heartbeats>().BeatAsync(CancellationToken.None);
+        await Node.StepAsync();
+    }
+
+    private Task TracedAsync(Func<Task> work) =>
+        Task.Run(() =>
+        {
+            Activity.Current = _sql.Activity;
+            return work();
+        });
+}
