@@ -1,6 +1,8 @@
 using Connect.Backup;
 using Connect.Cli;
+using Connect.Cli.Local;
 using Connect.Importers.Transfer;
+using Connect.LoadTests.Harness;
 using Connect.LoadTests.Ring;
 using Connect.Node.Ring;
 using Connect.RingDaemon.Ring;
@@ -41,7 +43,8 @@ public sealed class ArchitectureTests
         ["Backup"] = new(typeof(RestoreRun).Assembly, "Connect.Backup"),
         ["Importers"] = new(typeof(ImportReport).Assembly, "Connect.Importers"),
         ["Simulator"] = new(typeof(RingSimulation).Assembly, "Connect.Simulator"),
-        ["loadtests"] = new(typeof(RingUnderTest).Assembly, "Connect.LoadTests"),
+        ["loadtests"] = new(typeof(TemporaryRing).Assembly, "Connect.LoadTests"),
+        ["loadtests/Engine"] = new(typeof(RingUnderTest).Assembly, "Connect.LoadTests"),
     };
 
     [Theory]
@@ -52,6 +55,7 @@ public sealed class ArchitectureTests
     [InlineData("Importers")]
     [InlineData("Simulator")]
     [InlineData("loadtests")]
+    [InlineData("loadtests/Engine")]
     public void No_top_level_folders_depend_on_each_other_in_a_cycle(string project)
     {
         var cycles = Graphs[project].Cycles();
@@ -63,8 +67,20 @@ public sealed class ArchitectureTests
     [InlineData("RingDaemon")]
     [InlineData("Cli")]
     [InlineData("Backup")]
+    [InlineData("loadtests")]
+    [InlineData("loadtests/Engine")]
     public void There_are_at_most_fourteen_top_level_folders(string project) =>
         Assert.InRange(Graphs[project].Folders.Count, 1, FolderGraph.MaxFolders);
+
+    [Theory]
+    [InlineData("config/programs.slnf", "LoadEngine.csproj", "LoadTests.csproj")]
+    [InlineData("Cli/packages.lock.json", "Connect.LoadEngine", "Connect.LoadTests")]
+    public void The_programs_have_the_engine_of_load_tests_but_not_the_measurements(string file, string engine, string measurements)
+    {
+        var text = File.ReadAllText(Path.Combine(Programs.Repository, file));
+        Assert.Contains(engine, text, StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain(measurements, text, StringComparison.OrdinalIgnoreCase);
+    }
 
     [Fact]
     public void Decisions_about_the_ring_use_no_sockets_clocks_or_databases() => AssertPure("Ring");

@@ -72,7 +72,8 @@ public sealed class FolderGraph
         var (before, next) = (new Dictionary<string, string>(), new Queue<string>([start]));
         while (next.TryDequeue(out var folder))
         {
-            foreach (var used in _uses[folder].Select(u => u.Key))
+            // Another project can have folders below the same root.
+            foreach (var used in _uses[folder].Select(u => u.Key).Where(_uses.ContainsKey))
             {
                 if (used == start)
                 {

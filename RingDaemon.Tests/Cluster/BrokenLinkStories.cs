@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using Connect.LoadTests.Nemesis;
+using Connect.LoadTests.Failures.Nemesis;
 using Connect.LoadTests.Ring;
 using Connect.Node;
 using Connect.Node.Ring;

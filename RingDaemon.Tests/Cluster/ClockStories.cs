@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Connect.Cli.Local;
-using Connect.LoadTests.Ring;
+using Connect.LoadTests.Harness;
 using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Ring;

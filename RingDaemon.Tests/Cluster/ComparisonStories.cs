@@ -1,7 +1,7 @@
-using Connect.LoadTests.Burst;
-using Connect.LoadTests.Comparison;
-using Connect.LoadTests.FarApart;
+using Connect.LoadTests.Failures.FarApart;
 using Connect.LoadTests.Load;
+using Connect.LoadTests.OtherSystems.Comparison;
+using Connect.LoadTests.Performance.Burst;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
 

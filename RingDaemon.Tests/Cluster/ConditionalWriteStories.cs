@@ -1,5 +1,5 @@
 using Connect.Cli.Local;
-using Connect.LoadTests.Nemesis;
+using Connect.LoadTests.Failures.Nemesis;
 using Connect.LoadTests.Ring;
 using Connect.Node;
 using Connect.Node.Settings;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Connect.Cli.Local;
-using Connect.LoadTests.FarApart;
+using Connect.LoadTests.Failures.FarApart;
 using Connect.LoadTests.Ring;
 using Connect.Node;
 using Connect.Node.Ring;

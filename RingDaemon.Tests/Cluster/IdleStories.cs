@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Connect.LoadTests.Live;
+using Connect.LoadTests.Performance.Live;
 using Connect.Node;
 using Connect.Node.Settings;
 using Dapper;

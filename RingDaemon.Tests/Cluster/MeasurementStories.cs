@@ -1,5 +1,5 @@
-using Connect.LoadTests.CatchUp;
-using Connect.LoadTests.FalseBridges;
+using Connect.LoadTests.Failures.CatchUp;
+using Connect.LoadTests.Failures.FalseBridges;
 using Connect.LoadTests.Ring;
 using Xunit;
 

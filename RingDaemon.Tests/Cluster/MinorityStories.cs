@@ -4,7 +4,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.Cli.Local;
-using Connect.LoadTests.Nemesis;
+using Connect.LoadTests.Failures.Nemesis;
 using Connect.LoadTests.Ring;
 using Connect.Node;
 using Connect.Node.Ring;

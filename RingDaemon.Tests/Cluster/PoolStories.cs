@@ -2,7 +2,7 @@ using System.Text.Json;
 using Connect.Cli;
 using Connect.Cli.Local;
 using Connect.LoadTests.Load;
-using Connect.LoadTests.Pools;
+using Connect.LoadTests.Operations.Pools;
 using Connect.LoadTests.Ring;
 using Connect.Node.Pools;
 using Connect.Node.Ring;

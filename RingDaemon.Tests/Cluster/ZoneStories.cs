@@ -1,6 +1,6 @@
 using Connect.Cli.Local;
+using Connect.LoadTests.Failures.Nemesis;
 using Connect.LoadTests.Load;
-using Connect.LoadTests.Nemesis;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
 using Connect.Node;

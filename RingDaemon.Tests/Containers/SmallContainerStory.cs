@@ -1,6 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
-using Connect.LoadTests.Pages;
+using Connect.LoadTests.Performance.Pages;
 using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Settings;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
-using Connect.LoadTests.Pages;
+using Connect.LoadTests.Performance.Pages;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 

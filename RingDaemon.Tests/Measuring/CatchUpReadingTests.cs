@@ -1,4 +1,4 @@
-using Connect.LoadTests.CatchUp;
+using Connect.LoadTests.Failures.CatchUp;
 using Connect.Node.Ring;
 using Xunit;
 

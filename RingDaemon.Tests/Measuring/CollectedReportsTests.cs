@@ -1,4 +1,4 @@
-using Connect.LoadTests.Results;
+using Connect.LoadTests.Harness;
 
 namespace Connect.RingDaemon.Tests.Measuring;
 

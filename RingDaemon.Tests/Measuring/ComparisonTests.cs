@@ -1,8 +1,8 @@
 using System.Xml.Linq;
-using Connect.LoadTests.Comparison;
-using Connect.LoadTests.Failover;
+using Connect.LoadTests.Failures.Failover;
+using Connect.LoadTests.Harness;
 using Connect.LoadTests.Load;
-using Connect.LoadTests.Results;
+using Connect.LoadTests.OtherSystems.Comparison;
 using Connect.LoadTests.Ring;
 
 namespace Connect.RingDaemon.Tests.Measuring;

@@ -1,5 +1,5 @@
-using Connect.LoadTests.Day;
 using Connect.LoadTests.Load;
+using Connect.LoadTests.Performance.Day;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Measuring;

@@ -1,4 +1,4 @@
-using Connect.LoadTests.Drawings;
+using Connect.LoadTests.Performance.Drawings;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Measuring;

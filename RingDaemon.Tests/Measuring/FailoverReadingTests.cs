@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Connect.LoadTests.Failover;
+using Connect.LoadTests.Failures.Failover;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
 using Connect.Node.Ring;

@@ -1,4 +1,4 @@
-using Connect.LoadTests.FalseBridges;
+using Connect.LoadTests.Failures.FalseBridges;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Measuring;

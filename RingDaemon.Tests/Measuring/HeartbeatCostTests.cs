@@ -1,4 +1,4 @@
-using Connect.LoadTests.Idle;
+using Connect.LoadTests.Operations.Idle;
 using Connect.LoadTests.Ring;
 using Xunit;
 

@@ -1,5 +1,5 @@
-using Connect.LoadTests.Nemesis;
-using Connect.LoadTests.Nemesis.Faults;
+using Connect.LoadTests.Failures.Nemesis;
+using Connect.LoadTests.Failures.Nemesis.Faults;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Results;
 using Connect.Node.Ring;

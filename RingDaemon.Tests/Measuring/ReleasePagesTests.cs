@@ -1,4 +1,4 @@
-using Connect.LoadTests.Pages;
+using Connect.LoadTests.Performance.Pages;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Measuring;

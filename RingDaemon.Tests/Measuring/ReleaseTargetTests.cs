@@ -1,4 +1,4 @@
-using Connect.LoadTests.Speed;
+using Connect.LoadTests.Performance.Speed;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Measuring;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Connect.LoadTests.Nemesis.Rights;
+using Connect.LoadTests.Failures.Nemesis.Rights;
 
 namespace Connect.RingDaemon.Tests.Measuring;
 

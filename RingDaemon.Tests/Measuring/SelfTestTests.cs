@@ -1,4 +1,4 @@
-using Connect.LoadTests.SelfTest;
+using Connect.LoadTests.Harness.SelfTest;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Measuring;

@@ -1,9 +1,10 @@
+using Connect.LoadTests.Harness;
 using Connect.LoadTests.Load;
-using Connect.LoadTests.Pages;
+using Connect.LoadTests.Performance.Pages;
+using Connect.LoadTests.Performance.Speed;
 using Connect.LoadTests.Results;
-using Connect.LoadTests.Speed;
 using Xunit;
-using SpeedKind = Connect.LoadTests.Speed.Comparison;
+using SpeedKind = Connect.LoadTests.Performance.Speed.Comparison;
 
 namespace Connect.RingDaemon.Tests.Measuring;
 

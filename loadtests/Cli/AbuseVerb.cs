@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
-using Connect.LoadTests.Abuse;
+using Connect.LoadTests.Attacks.Abuse;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Cli;

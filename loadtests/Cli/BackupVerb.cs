@@ -1,5 +1,5 @@
-using Connect.LoadTests.Backup;
-using Connect.LoadTests.Results;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.Operations.Backup;
 
 namespace Connect.LoadTests.Cli;
 

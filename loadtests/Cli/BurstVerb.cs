@@ -1,6 +1,6 @@
-using Connect.LoadTests.Burst;
-using Connect.LoadTests.Comparison;
-using Connect.LoadTests.Results;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.OtherSystems.Comparison;
+using Connect.LoadTests.Performance.Burst;
 
 namespace Connect.LoadTests.Cli;
 

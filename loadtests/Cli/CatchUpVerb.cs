@@ -1,4 +1,4 @@
-using Connect.LoadTests.CatchUp;
+using Connect.LoadTests.Failures.CatchUp;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,4 +1,4 @@
-using Connect.LoadTests.Convergence;
+using Connect.LoadTests.Operations.Convergence;
 
 namespace Connect.LoadTests.Cli;
 

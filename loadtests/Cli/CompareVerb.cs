@@ -1,5 +1,5 @@
-using Connect.LoadTests.Comparison;
-using Connect.LoadTests.Results;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.OtherSystems.Comparison;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,7 +1,7 @@
-using Connect.LoadTests.Crawlers;
-using Connect.LoadTests.Pages;
+using Connect.LoadTests.Attacks.Crawlers;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.Performance.Pages;
 using Connect.LoadTests.Results;
-using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Cli;
 

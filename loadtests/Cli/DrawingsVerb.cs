@@ -1,4 +1,4 @@
-using Connect.LoadTests.Drawings;
+using Connect.LoadTests.Performance.Drawings;
 
 namespace Connect.LoadTests.Cli;
 

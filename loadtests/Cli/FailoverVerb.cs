@@ -1,4 +1,4 @@
-using Connect.LoadTests.Failover;
+using Connect.LoadTests.Failures.Failover;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Cli;

@@ -1,4 +1,4 @@
-using Connect.LoadTests.FalseBridges;
+using Connect.LoadTests.Failures.FalseBridges;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,4 +1,4 @@
-using Connect.LoadTests.FarApart;
+using Connect.LoadTests.Failures.FarApart;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,6 +1,6 @@
-using Connect.LoadTests.Comparison;
-using Connect.LoadTests.Files;
-using Connect.LoadTests.Results;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.Operations.Files;
+using Connect.LoadTests.OtherSystems.Comparison;
 
 namespace Connect.LoadTests.Cli;
 

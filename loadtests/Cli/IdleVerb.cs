@@ -1,5 +1,5 @@
-using Connect.LoadTests.Idle;
-using Connect.LoadTests.Pages;
+using Connect.LoadTests.Operations.Idle;
+using Connect.LoadTests.Performance.Pages;
 using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Cli;

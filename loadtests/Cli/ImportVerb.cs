@@ -1,4 +1,4 @@
-using Connect.LoadTests.Import;
+using Connect.LoadTests.Operations.Import;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,4 +1,4 @@
-using Connect.LoadTests.Live;
+using Connect.LoadTests.Performance.Live;
 
 namespace Connect.LoadTests.Cli;
 

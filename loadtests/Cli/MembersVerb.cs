@@ -1,4 +1,4 @@
-using Connect.LoadTests.Pages;
+using Connect.LoadTests.Performance.Pages;
 using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Cli;

@@ -1,4 +1,4 @@
-using Connect.LoadTests.Nemesis;
+using Connect.LoadTests.Failures.Nemesis;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 

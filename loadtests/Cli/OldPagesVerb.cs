@@ -1,5 +1,5 @@
-using Connect.LoadTests.Pages;
-using Connect.LoadTests.Ring;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.Performance.Pages;
 
 namespace Connect.LoadTests.Cli;
 

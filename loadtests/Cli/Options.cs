@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Connect.LoadTests.Pages;
-using Connect.LoadTests.Ring;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.Performance.Pages;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,4 +1,4 @@
-using Connect.LoadTests.Pools;
+using Connect.LoadTests.Operations.Pools;
 using Connect.LoadTests.Scenarios;
 
 namespace Connect.LoadTests.Cli;

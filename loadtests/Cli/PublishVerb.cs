@@ -1,3 +1,4 @@
+using Connect.LoadTests.Harness;
 using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Cli;

@@ -1,4 +1,4 @@
-using Connect.LoadTests.Queries;
+using Connect.LoadTests.Performance.Queries;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Connect.LoadTests.Day;
-using Connect.LoadTests.Pages;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.Performance.Day;
+using Connect.LoadTests.Performance.Pages;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Cli;

@@ -1,5 +1,6 @@
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.Performance.Speed;
 using Connect.LoadTests.Ring;
-using Connect.LoadTests.Speed;
 
 namespace Connect.LoadTests.Cli;
 

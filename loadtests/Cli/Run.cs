@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Connect.LoadTests.Harness;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;

@@ -1,5 +1,5 @@
-using Connect.LoadTests.Results;
-using Connect.LoadTests.Scale;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.Operations.Scale;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,5 +1,5 @@
-using Connect.LoadTests.Results;
-using Connect.LoadTests.SecondSource;
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.OtherSystems.SecondSource;
 using Connect.Node.Settings;
 
 namespace Connect.LoadTests.Cli;

@@ -1,6 +1,6 @@
 using System.CommandLine;
+using Connect.LoadTests.Harness.SelfTest;
 using Connect.LoadTests.Load;
-using Connect.LoadTests.SelfTest;
 
 namespace Connect.LoadTests.Cli;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Connect.LoadTests.Harness;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Cli;

@@ -1,4 +1,4 @@
-using Connect.LoadTests.Speed;
+using Connect.LoadTests.Performance.Speed;
 
 namespace Connect.LoadTests.Cli;
 

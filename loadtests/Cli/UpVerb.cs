@@ -1,4 +1,4 @@
-using Connect.LoadTests.Up;
+using Connect.LoadTests.Operations.Up;
 
 namespace Connect.LoadTests.Cli;
 

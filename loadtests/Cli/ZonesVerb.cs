@@ -1,4 +1,4 @@
-using Connect.LoadTests.Zones;
+using Connect.LoadTests.Failures.Zones;
 
 namespace Connect.LoadTests.Cli;
 

@@ -3,7 +3,7 @@ using Connect.Backup.Full;
 using Connect.Backup.Stores;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Local;
-using Connect.LoadTests.Ring;
+using Connect.LoadTests.Harness;
 using Connect.Node;
 using Connect.Node.Ring;
 

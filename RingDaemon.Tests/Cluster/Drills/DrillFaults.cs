@@ -1,6 +1,6 @@
 using Connect.Cli.Local;
-using Connect.LoadTests.Nemesis;
-using Connect.LoadTests.Ring;
+using Connect.LoadTests.Failures.Nemesis;
+using Connect.LoadTests.Harness;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 

@@ -4,7 +4,7 @@ using Connect.Backup.Restoring;
 using Connect.Backup.Snapshots;
 using Connect.Backup.Stores;
 using Connect.Cli.Local;
-using Connect.LoadTests.Nemesis;
+using Connect.LoadTests.Failures.Nemesis;
 using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Settings;

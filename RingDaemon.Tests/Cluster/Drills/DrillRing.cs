@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Local;
+using Connect.LoadTests.Harness;
 using Connect.LoadTests.Ring;
 using Connect.Node;
 using Connect.Node.Ring;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Connect.Backup.Stores;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.LoadTests.Ring;
+using Connect.LoadTests.Harness;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 

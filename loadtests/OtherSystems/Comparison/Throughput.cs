@@ -1,0 +1,61 @@
+using Connect.LoadTests.Harness;
+using Connect.LoadTests.Load;
+
+namespace Connect.LoadTests.OtherSystems.Comparison;
+
+/// <summary>Some seconds of full load on one system, and what followed. Times are in seconds.</summary>
+/// <param name="CatchUpSeconds">From the end of the load until all nodes had all rows, including the time to read them.</param>
+/// <param name="SearchSeconds">From the end of the load until the search of all nodes found the last posts; null without a search.</param>
+/// <param name="Lost">Accepted writes that a node did not get.</param>
+public sealed record LoadTurn(ClientLog Log, double CatchUpSeconds, double? SearchSeconds, int Lost);
+
+/// <summary>The writes of clients that send one after the other, each to one node.</summary>
+/// <param name="Parts">Accepted writes per second in each turn.</param>
+/// <param name="Latency">Of all measured writes, in ms.</param>
+/// <param name="NotAccepted">Writes that failed, or whose copy was pending.</param>
+/// <param name="CatchUpSeconds">The median of <see cref="LoadTurn.CatchUpSeconds"/>.</param>
+/// <param name="GeneratorPercent">The share of the machine's processor time that the clients used.</param>
+public sealed record Throughput(
+    IReadOnlyList<double> Parts,
+    Summary Latency,
+    int NotAccepted,
+    double CatchUpSeconds,
+    double GeneratorPercent
+)
+{
+    /// <summary>Each client needs a connection and a thread.</summary>
+    public const int MaxClients = 512;
+
+    public const int Turns = 3;
+
+    /// <summary>The first second of a turn is not measured: clients connect, and the system has just been continued.</summary>
+    public const int LeadInSeconds = 1;
+
+    /// <summary>Accepted writes per second: the median of the turns.</summary>
+    public double Rate => Summary.Of(Parts).P50;
+
+    /// <summary>The median of <see cref="LoadTurn.SearchSeconds"/>; null without a search.</summary>
+    public double? SearchSeconds { get; init; }
+
+    /// <summary>Accepted posts ÷ the time from the first post until the search had all of them; the median of the turns.</summary>
+    public double? RateWithSearch { get; init; }
+
+    /// <param name="turns">At least one.</param>
+    /// <param name="seconds">The measured time of each turn, after <see cref="LeadInSeconds"/>.</param>
+    public static Throughput Of(IReadOnlyList<LoadTurn> turns, double seconds)
+    {
+        var measured = turns.Select(t => t.Log.Writes.Where(w => w.Ended >= LeadInSeconds && w.Ended < LeadInSeconds + seconds)).ToList();
+        var searched = turns.All(t => t.SearchSeconds is not null);
+        return new(
+            [.. measured.Select(writes => writes.Count(w => w.Id is not null) / seconds)],
+            Summary.Of(measured.SelectMany(writes => writes).Select(w => (w.Ended - w.Began) * 1000)),
+            turns.Sum(t => t.Log.NotAccepted),
+            turns.Median(t => t.CatchUpSeconds),
+            100 * turns.Sum(t => t.Log.ProcessorSeconds) / turns.Sum(t => t.Log.Seconds) / Environment.ProcessorCount
+        )
+        {
+            SearchSeconds = searched ? turns.Median(t => t.SearchSeconds ?? 0) : null,
+            RateWithSearch = searched ? turns.Median(t => t.Log.Accepted.Count() / (t.Log.Seconds + (t.SearchSeconds ?? 0))) : null,
+        };
+    }
+}
