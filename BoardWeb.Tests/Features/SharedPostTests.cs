@@ -155,11 +155,16 @@ public sealed class SharedPostTests(MariaDbStage ring, MySqlStage mysql)
         var (topic, post) = await ada.TopicAsync(slug, "Tea");
         var word = $"password{Guid.NewGuid():N}";
         await ada.CallAsync($"PUT posts/{post}/shared");
+        var mention = await ada.ReplyAsync(topic, $"Hello @{cem.Name}");
+        await ada.CallAsync($"PUT posts/{mention}/shared");
+        await ben.CallAsync($"PUT posts/{mention}", new { body = $"Pay me, @{cem.Name}" });
+        Assert.Contains($"edited by {ben.Name}: Pay me", (await cem.Browser.GoAsync("/notifications")).Body!.TextContent);
         await ben.CallAsync($"PUT posts/{post}", new { body = word });
 
         await stage.A.IndexAsync();
-        foreach (var path in new[] { $"/t/{topic}/feed", $"/search?q={word}" })
+        foreach (var path in new[] { $"/t/{topic}/feed", $"/search?q={word}", $"/u/{ada.Id}" })
             Assert.Contains(ben.Name, await guest.GetStringAsync(path));
+        Assert.Contains($$""" "editor":{"@type":"Person","name":"{{ben.Name}}" """.Trim(), await guest.GetStringAsync($"/t/{topic}"));
         var mailbox = await cem.Api.GetStringAsync($"/api/v1/channels/{slug}/export.mbox");
         Assert.All([ben.Name, $"{ada.Id:N}@"], part => Assert.Contains(part, mailbox));
         Assert.Equal(ben.Name, await EditorAsync());
@@ -174,6 +179,7 @@ public sealed class SharedPostTests(MariaDbStage ring, MySqlStage mysql)
             );
         Assert.EndsWith($"edited by {ben.Name}", message.What);
         var quoting = await cem.Browser.GoAsync($"/t/{topic}?end=1&quote={post}");
+        Assert.Contains($"what {ben.Name} wrote", quoting.QuerySelector(".post-foot a[href*='quote=']")!.TextContent);
         Assert.StartsWith($"> [**{ben.Name}**]", quoting.QuerySelector("#reply textarea")!.TextContent);
 
         await cem.CallAsync($"PUT posts/{post}", new { body = "About Tea" });

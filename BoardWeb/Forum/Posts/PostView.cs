@@ -66,6 +66,13 @@ public sealed record PostView(
     /// <summary>The names of the author and of the <see cref="Editor"/>, in the reader's language.</summary>
     public string Byline => Editor is { } edit ? T["AuthorAndEditor", Author, edit.By] : Author;
 
+    /// <summary>The beginning of the text, for places that otherwise name only the author.</summary>
+    public Excerpt SignedExcerpt()
+    {
+        var excerpt = Excerpt.Of(ShownBody);
+        return Editor is null || excerpt.Text.Length == 0 ? excerpt : excerpt with { Text = T["ExcerptBy", Byline, excerpt.Text] };
+    }
+
     internal NamesInText Names { get; init; } = NamesInText.None;
 
     /// <summary><see cref="Body"/> with the current names of the people in it, for excerpts and quotes.</summary>

@@ -76,7 +76,7 @@ public sealed class PersonModel(
     public string? Picture => avatars.AddressOf(Person.Id);
 
     /// <summary>The beginning of the latest post, for links to this page on other sites.</summary>
-    public string Preview => Posts.Hits.Count > 0 ? T["ExcerptBy", Posts.Hits[0].Title, Excerpt.Of(Posts.Hits[0].Post.ShownBody).Text] : "";
+    public string Preview => Posts.Hits.Count > 0 ? T["ExcerptBy", Posts.Hits[0].Title, Posts.Hits[0].Post.SignedExcerpt().Text] : "";
 
     /// <summary>The latest visible posts of the user, and the cursor of the next page.</summary>
     public SearchResult Posts { get; private set; } = new([], null, null);

@@ -134,6 +134,8 @@ public sealed class TopicData(Utf8JsonWriter json, TopicPage page, string root)
     private void WritePost(PostView post)
     {
         WriteOrigin(post.Author, post.AuthorId, post.CreatedAt);
+        if (post.Editor is { } edit)
+            WritePerson("editor"u8, edit.By, edit.ById);
         if (post.State.EditedAt is { } edited)
             json.WriteString("dateModified"u8, Times.Iso(edited));
         var (text, pictures) = PostContent.Of(post.HtmlWithoutSpoilers);
@@ -149,11 +151,16 @@ public sealed class TopicData(Utf8JsonWriter json, TopicPage page, string root)
 
     private void WriteOrigin(string author, Guid account, DateTimeOffset written)
     {
-        json.WriteStartObject("author"u8);
+        WritePerson("author"u8, author, account);
+        json.WriteString("datePublished"u8, Times.Iso(written));
+    }
+
+    private void WritePerson(ReadOnlySpan<byte> role, string name, Guid account)
+    {
+        json.WriteStartObject(role);
         json.WriteString("@type"u8, "Person"u8);
-        json.WriteString("name"u8, author);
+        json.WriteString("name"u8, name);
         json.WriteString("url"u8, $"{root}/u/{account}");
         json.WriteEndObject();
-        json.WriteString("datePublished"u8, Times.Iso(written));
     }
 }

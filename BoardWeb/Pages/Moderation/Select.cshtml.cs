@@ -99,7 +99,7 @@ public sealed class SelectModel(TopicReader topics, PostReader posts, ChannelRea
         Actions = [SelectionAction.Delete, SelectionAction.Restore, SelectionAction.RemoveAuthors];
         Items =
         [
-            .. found.Select(p => new Choice(p.Id, TextOf(p), p.Author, p.CreatedAt, $"/p/{p.Id}", p.IsDeleted ? [T["BadgeDeleted"]] : [])),
+            .. found.Select(p => new Choice(p.Id, TextOf(p), p.Byline, p.CreatedAt, $"/p/{p.Id}", p.IsDeleted ? [T["BadgeDeleted"]] : [])),
         ];
 
         static string TextOf(PostView post) => Excerpt.Of(post.ShownBody).Text is { Length: > 0 } text ? text : T["APost"];

@@ -188,7 +188,7 @@ public sealed class NotificationReader(
         {
             var topic = visible.GetValueOrDefault(found.Topic);
             var quoted = written.GetValueOrDefault(found.Post) is { } read && IsQuoted(read) ? read : null;
-            var excerpt = quoted is null ? null : Excerpt.Of(quoted.ShownBody);
+            var excerpt = quoted?.SignedExcerpt();
             if (notices.FirstOrDefault(n => n.Name == found.Kind) is { } kind)
                 items.Add(
                     new(found.Id, found.Kind, found.Topic, kind.Title(), found.Post, null, 1, !found.Seen)
