@@ -85,9 +85,7 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
         backup = await CombineAsync(backup, cancel);
         var receivers = Receivers.In(backup, cancel);
         var watch = dryRun ? TimeSpan.Zero : await WatchTimeAsync(receivers, choice, cancel);
-        string? living = null;
-        foreach (var activity in watched)
-            living ??= await activity.WritesAsync(watch, progress, cancel) ? activity.Ring : null;
+        var living = await RingActivity.FindWritingAsync(watched, watch, progress, cancel);
         var writes = living is not null;
         if (writes && Kind == RestoreKind.TakeOver)
             throw new BackupException(

@@ -36,18 +36,29 @@ internal sealed class RingActivity(IBackupStore store, string ring)
         return activity;
     }
 
-    /// <summary>Looks at least once more, and returns at the first change.</summary>
+    /// <inheritdoc cref="FindWritingAsync"/>
+    public async Task<bool> WritesAsync(TimeSpan watch, IRingProgress progress, CancellationToken cancel) =>
+        await FindWritingAsync([this], watch, progress, cancel) is not null;
+
+    /// <summary>Looks at least once more at each ring, and returns at the first change.</summary>
     /// <param name="watch">The time since the beginning after which it ends.</param>
-    public async Task<bool> WritesAsync(TimeSpan watch, IRingProgress progress, CancellationToken cancel)
+    public static async Task<string?> FindWritingAsync(
+        RingActivity[] rings,
+        TimeSpan watch,
+        IRingProgress progress,
+        CancellationToken cancel
+    )
     {
+        var names = string.Join(" or ", rings.Select(activity => activity.Ring));
         while (true)
         {
-            var isLast = Stopwatch.GetElapsedTime(_began) >= watch;
-            if (await LookAsync(cancel) != _first)
-                return true;
+            var isLast = rings.All(activity => Stopwatch.GetElapsedTime(activity._began) >= watch);
+            foreach (var activity in rings)
+                if (await activity.LookAsync(cancel) != activity._first)
+                    return activity.Ring;
             if (isLast)
-                return false;
-            progress.Doing($"Watching for up to {watch.TotalSeconds:0} s whether the ring {ring} still writes");
+                return null;
+            progress.Doing($"Watching for up to {watch.TotalSeconds:0} s whether the ring {names} still writes");
             await Task.Delay(Pause, cancel);
         }
     }

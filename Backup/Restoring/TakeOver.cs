@@ -48,7 +48,10 @@ internal sealed class TakeOver(BackupTarget source, Passphrase passphrase)
             );
         if (groups.Remove(RingSettings.Files) && await FilesAsync(old, tryBucket, toDo) is { } files)
             groups[RingSettings.Files] = files;
-        toDo.Add("Point the board's name in DNS at the new machine. Then run connect init again if it has no certificate yet.");
+        toDo.Add(
+            "Point the board's name in DNS at the new machine. If it has no certificate yet, run connect init again there, "
+                + $"or {RingCommands.RunAgain}."
+        );
         if (DnsSettings.In(old) is { } dns)
             toDo.Add($"The old nodes answered for {dns.Name}. Run connect dns on, and change the delegation at your registrar.");
         if (groups.ContainsKey(RingSettings.TrustedProxies))
@@ -99,7 +102,10 @@ internal sealed class TakeOver(BackupTarget source, Passphrase passphrase)
             if (parts.Faults is [var fault, ..])
                 throw new BackupException($"{fault.Reason}.");
             if (parts.Files.IsSetUp)
+            {
                 await tryBucket(parts.Files);
+                toDo.Add("Later, delete the old ring's folder in the bucket for files. It keeps what people erase from now on.");
+            }
             return values;
         }
         catch (BackupException e)

@@ -228,8 +228,8 @@ public sealed partial class RingCommands
     private string OnKind(string node, string withSystemd, string inForeground = RunAgain) =>
         On(node, (_machines?.IsForeground?.Invoke(node) ?? (_machines?.Run is not null)) ? inForeground : withSystemd);
 
-    /// <summary>A verb that can run on any machine. Those after "on NODE:" cannot.</summary>
-    [GeneratedRegex($"(?<=^|&& ){Installation.Command} (.+?)(?= && |$)")]
+    /// <summary>A verb that can run on any machine, also after words and a colon. Those after "on NODE:" cannot.</summary>
+    [GeneratedRegex($"(?<=^|&& |(?<!\\bon [^:;]+): ){Installation.Command} (.+?)(?= && | ; |$)")]
     private static partial Regex InstalledVerb();
 
     /// <summary>The text as one word for the shell. SQL often has single quotes, and is easier to read between double quotes.</summary>

@@ -183,7 +183,8 @@ public sealed class TakeOverTests : IDisposable
         var activity = await RingActivity.BeginAsync(_store, chain.Ring, Cancel);
         Assert.False(await activity.WritesAsync(TimeSpan.Zero, SilentProgress.Instance, Cancel));
         await chain.PutAsync(head, chain.Key.Seal(head, new RunHead("n1")), Cancel);
-        Assert.True(await activity.WritesAsync(RingActivity.Sure, SilentProgress.Instance, Cancel));
+        RingActivity[] both = [await RingActivity.BeginAsync(_store, "0000dead", Cancel), activity];
+        Assert.Equal(chain.Ring, await RingActivity.FindWritingAsync(both, TimeSpan.MaxValue, SilentProgress.Instance, Cancel));
     }
 
     [Theory]

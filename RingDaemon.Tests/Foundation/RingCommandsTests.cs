@@ -69,6 +69,10 @@ public sealed class RingCommandsTests
         Assert.Equal("./connect explain n2 --data '/home/ann/my board'", here.Adapted(there.Verb("explain n2"), there.Form!));
         Assert.Equal("on n2: connect rebuild --data /data", here.Adapted(there.Rebuild("n2"), there.Form!));
         Assert.Equal("on n2: connect sql n2 'KILL 12' --data /data", here.Adapted(there.Sql("n2", "KILL 12"), there.Form!));
+        Assert.Equal(Advice(here), here.Adapted(Advice(there), there.Form!));
+
+        static string Advice(RingCommands commands) =>
+            $"if they are gone: {commands.Verb("recover --accept")} ; otherwise: {commands.Verb("repair")}";
     }
 
     [Fact]

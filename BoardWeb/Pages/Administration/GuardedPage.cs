@@ -26,6 +26,9 @@ public abstract class GuardedPage : BoardPage
 
     public string CodeCommand => RingCommands.Of(Settings).Verb("settings code");
 
+    /// <summary>Completes the commands in a daemon's advice, which lack the folder of <c>connect run</c>.</summary>
+    public string ForThisNode(string fix) => RingCommands.Of(Settings).Adapted(fix, new(Installation.Command, ""));
+
     /// <summary>Why the server or the daemon has refused the settings, in their own words; null if they have not.</summary>
     public string? Fault { get; private set; }
 
