@@ -10,13 +10,8 @@ worst=0 # the worst exit code so far: 3 (void) is worse than 1 (a target was mis
 build() {
   [[ -z ${CONNECT_BUILT-} ]] || return 0 # scripts/benchmarks has done it
   "$root/connect" --help >/dev/null # builds the programs if they are older than their sources
-  # The launcher does not build the measurements. The projects that they use stay as it has built them.
-  local log
-  if ! log=$(flock "$root/artifacts/connect.lock" dotnet build "$root/loadtests/LoadTests.csproj" --configuration Release --nologo \
-    --verbosity quiet --no-dependencies --disable-build-servers -p:RunAnalyzers=false 2>&1); then
-    printf '%s\nThe measurements in loadtests/ could not be built.\n' "$log" >&2
-    exit 3
-  fi
+  complete_build "$root" BoardWeb || exit 3
+  complete_build "$root" loadtests || exit 3
 }
 
 measure() {

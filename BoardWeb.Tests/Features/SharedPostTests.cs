@@ -158,7 +158,8 @@ public sealed class SharedPostTests(MariaDbStage ring, MySqlStage mysql)
         var mention = await ada.ReplyAsync(topic, $"Hello @{cem.Name}");
         await ada.CallAsync($"PUT posts/{mention}/shared");
         await ben.CallAsync($"PUT posts/{mention}", new { body = $"Pay me, @{cem.Name}" });
-        Assert.Contains($"edited by {ben.Name}: Pay me", (await cem.Browser.GoAsync("/notifications")).Body!.TextContent);
+        foreach (var path in new[] { "/notifications", $"/c/{slug}" })
+            Assert.Contains($"edited by {ben.Name}: Pay me", (await cem.Browser.GoAsync(path)).Body!.TextContent);
         await ben.CallAsync($"PUT posts/{post}", new { body = word });
 
         await stage.A.IndexAsync();

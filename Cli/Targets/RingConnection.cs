@@ -62,6 +62,9 @@ internal sealed record RingConnection(
         {
             if (finding?["fix"]?.GetValue<string>() is { } fix)
                 finding["fix"] = Commands.Adapted(fix, made);
+            // Only this reason has a command. Others can quote errors like "connect failed".
+            if ((string?)finding?["problem"] == ProblemKind.BoardLacksRows.Name)
+                finding["reason"] = Commands.Adapted((string)finding["reason"]!, made);
         }
         return answer with { Value = answer.Json.Read<RingReport>() };
     }

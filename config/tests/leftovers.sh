@@ -39,7 +39,8 @@ for old in /dev/shm/connect-test.* "${TMPDIR:-/tmp}"/connect-test.*; do
   delete "$old"
 done
 
-mark=CONNECT_TEST_RUN=$$-$(date +%s)
+# The mark of a run that another one has started begins with the mark of that one, whose sweep then finds both.
+mark=CONNECT_TEST_RUN=${CONNECT_TEST_RUN:+$CONNECT_TEST_RUN-}$$-$(date +%s)
 if in_memory; then temporary=/dev/shm; else temporary=${TMPDIR:-/tmp}; fi
 temporary=$(mktemp -d "$temporary/connect-test.$$.XXXXXX")
 

@@ -18,6 +18,15 @@ public sealed record Excerpt(string Text, int Pictures)
 
     public static readonly Excerpt Empty = new("", 0);
 
+    /// <summary>Who wrote these words into a shared post of somebody else; null if nobody did.</summary>
+    public string? Editor { get; init; }
+
+    /// <summary>For places that otherwise name only the author: with an <see cref="Editor"/>, the text begins with both names.</summary>
+    public Excerpt SignedFor(string author) =>
+        Editor is null || Editor == author || Text.Length == 0
+            ? this
+            : new(T["ExcerptBy", T["AuthorAndEditor", author, Editor], Text], Pictures);
+
     /// <param name="body">The text in Markdown. Only the first <see cref="SourceLength"/> characters are used.</param>
     public static Excerpt Of(string body)
     {

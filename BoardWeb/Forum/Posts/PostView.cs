@@ -66,12 +66,8 @@ public sealed record PostView(
     /// <summary>The names of the author and of the <see cref="Editor"/>, in the reader's language.</summary>
     public string Byline => Editor is { } edit ? T["AuthorAndEditor", Author, edit.By] : Author;
 
-    /// <summary>The beginning of the text, for places that otherwise name only the author.</summary>
-    public Excerpt SignedExcerpt()
-    {
-        var excerpt = Excerpt.Of(ShownBody);
-        return Editor is null || excerpt.Text.Length == 0 ? excerpt : excerpt with { Text = T["ExcerptBy", Byline, excerpt.Text] };
-    }
+    /// <inheritdoc cref="Excerpt.SignedFor"/>
+    public Excerpt SignedExcerpt() => (Excerpt.Of(ShownBody) with { Editor = Editor?.By }).SignedFor(Author);
 
     internal NamesInText Names { get; init; } = NamesInText.None;
 

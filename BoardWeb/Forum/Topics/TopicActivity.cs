@@ -181,7 +181,12 @@ public sealed class TopicActivityReader(
         RecentAuthor Named(Guid author) => new(author, names.GetValueOrDefault(author)?.Name ?? AccountName.DisplayName(null, author));
 
         Excerpt ExcerptOf(Guid post) =>
-            texts.TryGetValue(post, out var text) ? Excerpt.Of(text.Names.ApplyTo(text.Body).Text) : Excerpt.Empty;
+            texts.TryGetValue(post, out var text)
+                ? Excerpt.Of(text.Names.ApplyTo(text.Body).Text) with
+                {
+                    Editor = text.Editor,
+                }
+                : Excerpt.Empty;
 
         bool IsReply(Guid earliest) => texts.GetValueOrDefault(earliest).IsReply;
     }
@@ -238,7 +243,7 @@ public sealed class TopicActivityReader(
     }
 
     /// <summary>The beginnings of these posts, and which of the earliest ones follow a first post that is gone.</summary>
-    private Dictionary<Guid, (string Body, bool IsReply, NamesInText Names)> Beginnings(
+    private Dictionary<Guid, (string Body, string? Editor, bool IsReply, NamesInText Names)> Beginnings(
         DbConnection connection,
         List<Guid> earliest,
         List<Guid> latest
@@ -259,9 +264,9 @@ public sealed class TopicActivityReader(
             )
             .Select(r => (Id: Ids.Of(r.Id), r.Body, r.IsReply, State: changed.GetValueOrDefault(Ids.Of(r.Id), PostState.AsWritten)))
             .Where(p => p.State.IsShown)
-            .Select(p => (p.Id, Text: p.State.Edit?.Id ?? p.Id, Body: p.State.TextOf(p.Body), p.IsReply))
+            .Select(p => (p.Id, Text: p.State.Edit?.Id ?? p.Id, Body: p.State.TextOf(p.Body), p.State.Editor?.By, p.IsReply))
             .ToList();
         var named = Mentions.Of(connection, [.. texts.Where(p => Mentions.MayBeIn(p.Body)).Select(p => p.Text)]);
-        return texts.ToDictionary(p => p.Id, p => (p.Body, p.IsReply, NamesInText.None with { People = new([.. named[p.Text]]) }));
+        return texts.ToDictionary(p => p.Id, p => (p.Body, p.By, p.IsReply, NamesInText.None with { People = new([.. named[p.Text]]) }));
     }
 }

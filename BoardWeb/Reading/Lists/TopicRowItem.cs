@@ -53,7 +53,10 @@ internal static class TopicRowItem
     {
         var isOwn = row.Topic.IsPinned || row.Activity.Replies == 0;
         var excerpt = isOwn ? row.Activity.First : row.Activity.Latest;
+        var author = isOwn ? row.Topic.Author : row.Topic.LastAuthor;
+        if (excerpt.SignedFor(author) is var signed && signed != excerpt)
+            return signed.Text;
         var text = excerpt.Text.Length > 0 || excerpt.Pictures == 0 ? excerpt.Text : T.Count("Pictures", excerpt.Pictures);
-        return isOwn || text.Length == 0 ? text : T["ExcerptBy", row.Topic.LastAuthor, text];
+        return isOwn || text.Length == 0 ? text : T["ExcerptBy", author, text];
     }
 }
