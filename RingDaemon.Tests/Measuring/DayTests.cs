@@ -1,5 +1,5 @@
 using Connect.LoadTests.Load;
-using Connect.LoadTests.Performance.Day;
+using Connect.LoadTests.Performance.Builds;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Measuring;
@@ -15,13 +15,13 @@ public sealed class DayTests
     {
         var rates = new List<double>();
         while (rates.Count < 8)
-            rates.Add(DayNumbers.NextRate(30, rates.ConvertAll(rate => rate <= limit)));
+            rates.Add(RateSearch.NextRate(30, rates.ConvertAll(rate => rate <= limit)));
         Assert.InRange(rates.Where(rate => rate <= limit).Max(), limit * 0.9, limit);
     }
 
     [Fact]
     public void A_turn_that_fails_by_chance_does_not_keep_the_rate_low() =>
-        Assert.InRange(DayNumbers.NextRate(30, [true, false, true, true, true, true, true]), 300, 400);
+        Assert.InRange(RateSearch.NextRate(30, [true, false, true, true, true, true, true]), 300, 400);
 
     [Theory]
     [InlineData(199, Outcome.Ok, 1.0, true)]
@@ -53,7 +53,7 @@ public sealed class DayTests
     public void Without_a_release_one_of_the_rates_must_hold(int took, bool passes) =>
         Assert.Equal(passes, new DayNumbers(1, 1, [Turn(40, 500), Turn(20, took)], [], 0).Verdicts().All(verdict => verdict.Passed));
 
-    private static DayTurn Turn(double rate, int took = 1, Outcome outcome = Outcome.Ok, double open = 1)
+    private static LoadTurn Turn(double rate, int took = 1, Outcome outcome = Outcome.Ok, double open = 1)
     {
         var end = Clock.After(0, TimeSpan.FromMilliseconds(took));
         var scenario = Scenario.Create("day", _ => Task.FromResult(Response.Ok()));

@@ -1,4 +1,4 @@
-using Connect.LoadTests.Performance.Pages;
+using Connect.LoadTests.Performance.Builds;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Measuring;
@@ -6,10 +6,9 @@ namespace Connect.RingDaemon.Tests.Measuring;
 public sealed class ReleasePagesTests
 {
     [Fact]
-    public void Neither_the_order_in_a_turn_nor_one_slow_turn_changes_the_ratio()
+    public void Neither_a_slow_round_nor_one_slow_turn_changes_the_ratio()
     {
-        // Both boards are equally fast. The first answer to a request takes 30 ms, and the second 10 ms.
-        var kind = new ComparedKind("page", Answers(30, 10, 30, 900, 30, 10), Answers(10, 30, 10, 30, 10, 30));
+        var kind = new ComparedKind("page", Answers(10, 30, 900), Answers(10, 30, 10));
         Assert.Equal(1.0, kind.Ratio);
     }
 

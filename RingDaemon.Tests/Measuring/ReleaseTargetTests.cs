@@ -1,4 +1,4 @@
-using Connect.LoadTests.Performance.Speed;
+using Connect.LoadTests.Performance.Builds;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Measuring;
@@ -7,13 +7,15 @@ public class ReleaseTargetTests
 {
     [Theory]
     [InlineData(100, true, true)]
-    [InlineData(95, true, false)]
-    [InlineData(90, false, false)]
-    public void A_slower_kind_misses_its_own_target_and_beyond_a_tenth_also_the_common_one(int rate, bool withinATenth, bool noSlower)
+    [InlineData(105, true, false)]
+    [InlineData(111, false, false)]
+    public void A_slower_kind_misses_its_own_target_and_beyond_a_tenth_also_the_common_one(int time, bool withinATenth, bool noSlower)
     {
-        var verdicts = ReleaseRun.Verdicts([new("faster", 0, Turns(200), Turns(100)), new("other", 0, Turns(rate), Turns(100))]);
+        var verdicts = ReleaseNumbers.Verdicts([Kind(50), Kind(time)]);
         Assert.Equal([withinATenth, true, noSlower], verdicts.Select(v => v.Passed).ToList());
     }
 
-    private static List<Turn> Turns(double rate) => [new(rate, null, 0, 0, 0)];
+    private static ReleaseKind Kind(int time) => new("page", 0, [], [], Cost.Of(Turns(time), Turns(100)));
+
+    private static List<Work> Turns(int time) => [new(1, 1, new(time, 0, 0, 0), 1)];
 }

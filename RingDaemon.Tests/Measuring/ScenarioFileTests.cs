@@ -171,7 +171,7 @@ public sealed class ScenarioFileTests : IDisposable
     [Fact]
     public void The_examples_and_the_manual_have_no_mistakes()
     {
-        foreach (var name in (string[])["forms", "api", "day"])
+        foreach (var name in (string[])["forms", "api", "day", "day-with-guests", "topics-guests", "topics-members"])
             Assert.NotEmpty(ScenarioFile.Read(Path.Combine(Provenance.Repository, $"loadtests/examples/{name}.yaml")).Requests);
         _folder.Write("posts.csv", "");
         _folder.Write("users.csv", "");

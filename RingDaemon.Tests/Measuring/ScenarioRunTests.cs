@@ -6,6 +6,7 @@ using Connect.Cli.Output;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.LoadTests.ScenarioFiles.Running;
+using Connect.LoadTests.ScenarioFiles.Syntax;
 using Connect.LoadTests.Scenarios;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Http;
@@ -307,6 +308,57 @@ public sealed class ScenarioRunTests : IClassFixture<ScriptedBoard>, IDisposable
         Answer(_ => Results.StatusCode(status));
         var result = await RunAsync("steps: [{name: open, listen: /a}]");
         Assert.Equal($"open: {detail}", Assert.Single(result.Load.Failures).Key);
+    }
+
+    [Fact]
+    public async Task A_request_without_cookies_neither_sends_nor_changes_those_of_its_person()
+    {
+        var sent = new List<string>();
+        Answer(http =>
+        {
+            sent.Add($"{http.Request.Headers.Cookie}");
+            http.Response.Cookies.Append("last", http.Request.Path.Value![1..]);
+            return Results.Ok();
+        });
+        await RunAsync("steps: [{get: /a}, {get: /b, cookies: false}, {get: /c}]");
+        Assert.Equal(["", "", "last=a"], sent);
+    }
+
+    [Fact]
+    public async Task An_open_page_is_loaded_again_after_its_event()
+    {
+        var (loads, reloaded) = (0, new TaskCompletionSource());
+        _board.Answer = async http =>
+        {
+            if (http.Request.Path == "/live")
+                return Results.Text("event: ping\ndata: 1\n\nevent: unread\ndata: 1\n\n", "text/event-stream");
+            if (http.Request.Path == "/list" && Interlocked.Increment(ref loads) == 2)
+                reloaded.SetResult();
+            if (http.Request.Path == "/later")
+                await reloaded.Task.WaitAsync(TimeSpan.FromMinutes(2));
+            return Results.Ok();
+        };
+        var result = await RunAsync("steps: [{get: '/list?page=2'}, {listen: /live, reload-on: unread}, {get: /later, timeout: 3m}]");
+        Assert.Empty(result.Load.Failures);
+        Assert.Equal(2, _board.Requests.Count(path => path == "/list?page=2"));
+    }
+
+    [Theory]
+    [InlineData("steps: [{get: /a}, {get: /b, reload-on: unread}]", "Use it with 'listen'")]
+    [InlineData("steps: [{listen: /live, reload-on: unread}]", "after a step with 'get'")]
+    [InlineData("steps: [{get: /a, cookies: never}]", "Use one of: true, false")]
+    public void A_reload_needs_a_page_and_a_stream_and_cookies_are_true_or_false(string yaml, string advice) =>
+        Assert.Contains(advice, Assert.Throws<ScenarioFileException>(() => _folder.Read(yaml)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Two_runs_in_one_process_make_the_same_random_choices()
+    {
+        const string Yaml = "steps: [{weight: 1, get: '/a?${iteration}'}, {weight: 1, get: '/b?${iteration}'}]";
+        await RunAsync(Yaml, iterations: 40);
+        await RunAsync(Yaml, iterations: 40);
+        var choices = _board.Requests.Where(path => path.Contains('?', StringComparison.Ordinal)).CountBy(path => path).ToList();
+        Assert.Equal(Enumerable.Repeat(2, 40), choices.Select(choice => choice.Value));
+        Assert.Equal("ab", string.Concat(choices.Select(choice => choice.Key[1]).Distinct().Order()));
     }
 
     private void Answer(Func<HttpContext, IResult> answer) => _board.Answer = http => Task.FromResult(answer(http));

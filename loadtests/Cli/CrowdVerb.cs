@@ -1,5 +1,6 @@
 using Connect.LoadTests.Attacks.Crawlers;
 using Connect.LoadTests.Harness;
+using Connect.LoadTests.Performance.Builds;
 using Connect.LoadTests.Performance.Pages;
 using Connect.LoadTests.Results;
 
@@ -41,7 +42,7 @@ internal static class CrowdVerb
                 // A release can break down so that no report is written.
                 if (run.Get(beside) is not null)
                     Console.Write(own?.Body());
-                var release = run.Get(beside) is { } commit ? await SideAsync(commit, BoardPair.ProgramsOf(commit), own?.Capacity) : null;
+                var release = run.Get(beside) is { } commit ? await SideAsync(commit, Build.Of(commit).Folder, own?.Capacity) : null;
                 if (own is null)
                     return null;
                 var limit = run.Get(memory) is { } mebibytes ? $"-{mebibytes}MiB" : "";

@@ -1,5 +1,5 @@
 using Connect.LoadTests.Operations.Idle;
-using Connect.LoadTests.Performance.Pages;
+using Connect.LoadTests.Performance.Builds;
 using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Cli;
@@ -29,7 +29,7 @@ internal static class IdleVerb
         {
             var (rest, commit) = (TimeSpan.FromSeconds(run.Get(seconds)), run.Get(beside));
             string[] ofLaunchers = ["DOTNET_TieredPGO=0", "DOTNET_GCgen0size=400000", "MALLOC_ARENA_MAX=2"];
-            string[] earlier = ["env", .. ofLaunchers, "dotnet", Path.Combine(BoardPair.ProgramsOf(commit), "Cli.dll")];
+            string[] earlier = ["env", .. ofLaunchers, "dotnet", Path.Combine(Build.Of(commit).Folder, "Cli.dll")];
             var own = await ForegroundMemory.MeasureAsync([Path.Combine(Provenance.Repository, "connect")], run.Port, rest, cancel);
             var release = await ForegroundMemory.MeasureAsync(earlier, run.Port, rest, cancel);
             own["all"] = own.Values.Sum();

@@ -1,59 +1,62 @@
-using System.CommandLine;
-using Connect.LoadTests.Harness;
-using Connect.LoadTests.Performance.Day;
+using Connect.LoadTests.Performance.Builds;
 using Connect.LoadTests.Performance.Pages;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Cli;
 
-/// <summary>The measurements on a <see cref="BoardPair"/>. They can use the same kept boards.</summary>
 internal static class ReleasePagesVerb
 {
-    private const int PostsPerTopic = 20,
-        SmallPosts = 20_000,
+    public const int SmallPosts = 20_000,
         LargePosts = 2_000_000;
 
-    private const double UsualHidden = 0.9;
+    /// <summary>The alternating turns of each build for each kind.</summary>
+    private const int Rounds = 7;
 
-    private static readonly Option<string?> Data = Options.Of<string?>("--data", "Keeps the boards in this folder, or uses those in it.");
-    private static readonly Option<bool> Prepare = Options.Of<bool>("--prepare", "Only creates the boards in --data.");
+    /// <summary>Posts get so many times the time of a page.</summary>
+    private const int PostingFactor = 3;
+
+    /// <summary>The shortest turn, and the warm-up before the first kind, in seconds.</summary>
+    private const double MinSeconds = 0.05,
+        FirstWarmUpSeconds = 15;
 
     public static Measurement Create()
     {
         var release = Options.Required("--release", "The commit of the release, like f47e6262.");
         var small = Options.Number("--small", "Posts of the small board; 0 leaves it out.", SmallPosts, 0, 100_000_000);
         var posts = Options.Number("--posts", "Posts of the large board; 0 leaves it out.", LargePosts, 0, 100_000_000);
-        var hidden = Options.Real("--hidden", "The share of the large board's channels that are for moderators.", UsualHidden, 0, 0.9);
+        var hidden = Options.Real("--hidden", "The share of the large board's channels that are for moderators.", 0.9, 0, 0.9);
         var seconds = Options.Real("--seconds", "Time for each kind of page.", 2, 0, 600);
         var only = Options.Many<string>("--only", "Only kinds of requests with one of these texts in their names.");
         return new(
             "release-pages",
             "Compares pages, searches and posts with a release, on the same rows. Needs root.",
             Site.Servers(),
-            [release, Data, Prepare, small, posts, hidden, seconds, only],
+            [release, BuildsVerb.Data, BuildsVerb.Prepare, small, posts, hidden, seconds, only],
             MeasureAsync
         )
         {
             WrongUsage = run =>
                 (run.Get(small), run.Get(posts)) is (0, 0) or (> 0 and < PagesVerb.MinPosts, _) or (_, > 0 and < PagesVerb.MinPosts)
                     ? $"--small and --posts must be at least {PagesVerb.MinPosts}. One of them can be 0."
-                    : WrongUsage(run),
+                    : null,
         };
 
         async Task<Findings?> MeasureAsync(Run run, CancellationToken cancel)
         {
-            var (numbers, failures) = (new List<ReleasePagesNumbers>(), new List<string>());
-            (int Posts, double? Hidden)[] boards = [(run.Get(small), null), (run.Get(posts), run.Get(hidden))];
-            foreach (var (count, share) in boards.Where(board => board.Posts > 0))
+            var (other, numbers, failures) = (Build.Of(run.Get(release)), new List<ReleasePagesNumbers>(), new List<string>());
+            BoardSize[] sizes = [SizeOf(run.Get(small), 1), SizeOf(run.Get(posts), (int)Math.Round(run.Get(hidden) * BoardRows.Channels))];
+            foreach (var size in sizes.Where(size => size.Posts > 0))
             {
                 try
                 {
-                    await OnPairAsync(run, run.Get(release), count, share, CompareAsync, cancel);
+                    var board = await BuildsVerb.BoardAsync(run, other, size, cancel);
+                    if (!run.Get(BuildsVerb.Prepare))
+                        numbers.Add(await CompareAsync(board));
                 }
                 catch (MeasurementException e) when (!cancel.IsCancellationRequested)
                 {
                     await Console.Error.WriteLineAsync(e.Message);
-                    failures.Add($"the board with {count:n0} posts has failed");
+                    failures.Add($"the board with {size.Posts:n0} posts has failed");
                 }
             }
             if (numbers.Count == 0)
@@ -61,73 +64,82 @@ internal static class ReleasePagesVerb
             var title = $"Times slower than {run.Get(release)}, {run.Server}";
             return new(title, numbers, ReleasePagesNumbers.Body(numbers), numbers.SelectMany(board => board.Verdicts()), failures);
 
-            async Task CompareAsync(BoardPair pair)
+            async Task<ReleasePagesNumbers> CompareAsync(KeptBoard board)
             {
-                await pair.HideAsync(pair.Board.Size.StaffChannels, cancel);
-                var pages = new ReleasePagesRun(pair, run.Get(seconds), run.Get(only) ?? [], Console.Out);
-                numbers.Add(new(pair.Board.Size.Posts, await pair.HiddenShareAsync(cancel), await pages.RunAsync(failures, cancel)));
+                var wanted = Kinds(board).FindAll(kind => IsWanted(kind.Name));
+                if (wanted.Count == 0)
+                    throw new MeasurementException("No kind of request has such a name.");
+                await using var builds = new BuildComparison([new(Build.Checkout, board), new(other, board)]);
+                await builds.StartAsync(run.Port, cancel);
+                var (share, kinds) = (await builds.Nodes[0].HiddenShareAsync(cancel), new List<ComparedKind>());
+                foreach (var (name, scenario) in wanted)
+                {
+                    var isPosting = name == ComparedKind.Posting;
+                    var length = Math.Max(2 * Rounds * MinSeconds, run.Get(seconds) * (isPosting ? PostingFactor : 1));
+                    var plan = new BuildPlan(Math.Max(length, kinds.Count == 0 ? FirstWarmUpSeconds : 0))
+                    {
+                        Alternating = (Rounds, length / (2 * Rounds)),
+                        Clients = isPosting ? ComparedKind.Writers : 1,
+                    };
+                    var results = await builds.RunAsync(scenario, plan, cancel);
+                    kinds.Add(ComparedKind.Of(name, results[0].Alternating, results[1].Alternating));
+                    failures.AddRange(results.SelectMany(result => result.Void).Distinct());
+                    if (results.Exists(result => result.Lost > 0))
+                        failures.Add("acknowledged posts are missing");
+                    if (kinds[^1].Checkout.TrueForAll(answer => answer.Items == 0))
+                        failures.Add($"{board.Size.Posts:n0} posts, {name}: the answers are empty");
+                }
+                return new(board.Size.Posts, share, kinds);
             }
+
+            bool IsWanted(string name) =>
+                run.Get(only) is not [_, ..] parts || parts.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
         }
     }
 
-    public static Measurement CreateDay()
+    /// <summary>Posts have one paragraph, so that a large board is generated sooner.</summary>
+    public static BoardSize SizeOf(int posts, int staffChannels) =>
+        new(posts, OldTopics.PostsPerTopic, BigShare: 0) { StaffChannels = staffChannels, HasShortTexts = true };
+
+    /// <summary>Posts come last, because they change the pages.</summary>
+    private static List<(string Name, string Scenario)> Kinds(KeptBoard board)
     {
-        var release = Options.Of("--release", "The commit of the release.", "f47e6262");
-        var posts = Options.Number("--posts", $"Posts; {SmallPosts} is the small board.", LargePosts, SmallPosts, 100_000_000);
-        var people = Options.Number("--people", "Members. A board has one for 100 posts, and at least 280.", 2000, 100, 5000);
-        var rate = Options.Real("--rate", "Visits per second in the warm-up and in the first turn.", 30, DayNumbers.MinRate, 10_000);
-        var rounds = Options.Number("--rounds", "Turns of each board; more until its limit is found.", 8, 2, 30);
-        var seconds = Options.Number("--seconds", "Least length of a turn.", 8, 1, 600);
-        var hold = Options.Of<int?>("--hold", "Only holds --rate on this checkout for so many seconds.").AcceptRange(1, 3600);
-        var alone = Options.Of<bool>("--alone", "Only finds the highest rate of this checkout.");
-        return new(
-            "day",
-            "Finds the highest rate of a day on a busy board, for this checkout and for a release. Needs root.",
-            Site.Servers(),
-            [release, Data, Prepare, posts, people, rate, rounds, seconds, hold, alone],
-            async (run, cancel) =>
-            {
-                double? hidden = run.Get(posts) > SmallPosts ? UsualHidden : null;
-                await OnPairAsync(run, run.Get(release), run.Get(posts), hidden, DayAsync, cancel);
-                return null;
+        var (channel, topics) = ($"/c/channel-${{random(0,{board.Size.PublicChannels - 1})}}", board.Topics);
+        (string Name, string Words)[] queries =
+        [
+            ("a common word", "${words.common}"),
+            ("a rare word", "${words.rare}"),
+            ("a word of staff channels", BoardRows.StaffWord),
+            ("two words", "${words.common}+${words.other}"),
+            ("the beginning of a word", "${words.usual}*"),
+        ];
+        return
+        [
+            Member("front page", "/"),
+            Member("a channel", channel),
+            Member("unread topics", "/unread"),
+            Member("notifications", "/notifications"),
+            Member("any topic", "/t/${topics.id}"),
+            Member("a long topic, last page", $"/t/{topics[1]}?end=1"),
+            Guest("guest: front page", "/"),
+            Guest("guest: a channel", channel),
+            Guest("guest: any topic", "/t/${topics.id}"),
+            Member("moderator: front page", "/", BoardRows.Moderator),
+            Api("API: posts of any topic", "/topics/${topics.id}/posts"),
+            Member("search page, newest first", "/search?q=${words.common}&order=newest"),
+            .. queries.Select(query => Api($"API: search: {query.Name}", $"/search?q={query.Words}&limit=20")),
+            .. queries.Select(query => Api($"{ComparedKind.Ranked}{query.Name}", $"/search?q={query.Words}&limit=20&order=best")),
+            (ComparedKind.Posting, ScenarioText.Posting(topics[1])),
+        ];
 
-                async Task DayAsync(BoardPair pair)
-                {
-                    await pair.HideAsync(staffChannels: 1, cancel);
-                    var day = new DayRun(pair, run.Get(people), run.Get(rate), run.Get(hold) ?? run.Get(seconds), Console.Out);
-                    var numbers = await day.RunAsync(run.Get(hold) is null ? run.Get(rounds) : null, run.Get(alone), cancel);
-                    Console.WriteLine(numbers.Body());
-                    var (title, name) = ($"A day on a busy board, {run.Server}", run.Get(hold) is null ? run.Name : $"{run.Name}-hold");
-                    run.Store(new(title, numbers, numbers.Body(), numbers.Verdicts(), numbers.Void()) { Name = name });
-                }
-            }
-        )
-        {
-            WrongUsage = WrongUsage,
-        };
-    }
+        static (string, string) Member(string name, string path, int person = BoardRows.Member) =>
+            (name, ScenarioText.OfMembers(name, Once(path), person));
 
-    private static string? WrongUsage(Run run) => run.Get(Prepare) && run.Get(Data) is null ? "--prepare needs --data." : null;
+        static (string, string) Guest(string name, string path) => (name, ScenarioText.OfGuests(name, Once(path)));
 
-    /// <param name="hidden">The share of the large board's channels that are generated for moderators; null for the small board.</param>
-    private static async Task OnPairAsync(
-        Run run,
-        string commit,
-        int posts,
-        double? hidden,
-        Func<BoardPair, Task> measure,
-        CancellationToken cancel
-    )
-    {
-        var programs = BoardPair.ProgramsOf(commit);
-        var (kept, name) = (run.Get(Data), hidden is null ? "small" : "large");
-        var staff = hidden is { } share ? (int)Math.Round(share * BoardRows.Channels) : 1;
-        var size = new BoardSize(posts, PostsPerTopic, BigShare: 0) { StaffChannels = staff, HasShortTexts = true };
-        var path = kept is null ? Directory.CreateTempSubdirectory("connect-measure-").FullName : Path.Combine(kept, name);
-        await using var folder = new FolderRing(path, keeps: kept is not null);
-        using var pair = new BoardPair(await folder.OpenAsync(run.Server, 1, run.Port, cancel), size, programs, Console.Out);
-        await pair.PrepareAsync(cancel);
-        // At its first start, this checkout converts the index of the release.
-        await (run.Get(Prepare) ? pair.StartAsync(cancel) : measure(pair));
+        static (string, string) Api(string name, string path) => (name, ScenarioText.OfProgram(name, Once(path)));
+
+        // A new address for each request, so that cached pages are not used.
+        static string Once(string path) => path + (path.Contains('?', StringComparison.Ordinal) ? '&' : '?') + "n=${iteration}";
     }
 }

@@ -14,6 +14,9 @@ public sealed class TemporaryRing : IAsyncDisposable
     /// <summary>Further variables of its commands, like <c>CONNECT_PROGRAM</c> for another release.</summary>
     public Dictionary<string, string> Environment { get; init; } = [];
 
+    /// <summary>Before the start, it can get the files of a stopped ring.</summary>
+    public string Folder => _folder;
+
     /// <exception cref="MeasurementException">The ring did not start.</exception>
     public Task<RingUnderTest> StartAsync(Engine engine, int nodes, int port, CancellationToken cancel) =>
         StartAsync(engine, nodes, port, [], cancel);
@@ -29,6 +32,9 @@ public sealed class TemporaryRing : IAsyncDisposable
     /// <summary>Adds a node, and returns when it has the data and is alive.</summary>
     /// <exception cref="MeasurementException">The node did not join.</exception>
     public Task<RingUnderTest> JoinAsync(CancellationToken cancel) => RunAsync(cancel, "join");
+
+    /// <summary>Stops the ring cleanly. Its files remain until it is disposed.</summary>
+    public Task StopAsync(CancellationToken cancel) => RunAsync(cancel, "down");
 
     public async ValueTask DisposeAsync()
     {

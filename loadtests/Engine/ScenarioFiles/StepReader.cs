@@ -13,11 +13,18 @@ internal sealed class StepReader(Names names, FileNode? headers, ThresholdReader
     private static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly string[] Kinds = [.. RequestReader.Kinds, "pause", "steps"],
-        Keys = ["name", "weight", .. Kinds, "headers", "json", "form", "body", "timeout", "check", "take", "thresholds"];
+        Keys =
+        ["name", "weight", .. Kinds, "headers", "json", "form", "body", "cookies", "reload-on", "timeout", "check", "take", "thresholds"];
 
     private readonly RequestReader _requests = new(names);
     private readonly Dictionary<string, long> _lines = [];
     private bool _hasAnswer;
+
+    private enum Switch
+    {
+        True,
+        False,
+    }
 
     /// <summary>The names of the requests so far, in the order of the file.</summary>
     public List<string> Requests { get; } = [];
@@ -78,6 +85,8 @@ internal sealed class StepReader(Names names, FileNode? headers, ThresholdReader
         var node = step.Required(kind);
         if (kind == "submit" && !_hasAnswer)
             throw node.Mistake("'submit' sends a form of the page before it. Put a step with 'get' above it, in the same list.");
+        if (step["reload-on"] is { } reload && (kind != "listen" || !_hasAnswer))
+            throw reload.Mistake("'reload-on' loads the page before a stream again. Use it with 'listen', after a step with 'get'.");
         var all = Headers(step["headers"]);
         var request = _requests.Read(step, kind, all);
         var checks = new Checks(step["check"], names);
@@ -85,7 +94,12 @@ internal sealed class StepReader(Names names, FileNode? headers, ThresholdReader
         names.Taken.UnionWith(takes.Select(take => take.Name));
         _hasAnswer |= kind != "listen";
         Requests.Add(name);
-        return new(name, node.Line, request, all, checks, takes, step["timeout"]?.Length() ?? UsualTimeout) { Listens = kind == "listen" };
+        return new(name, node.Line, request, all, checks, takes, step["timeout"]?.Length() ?? UsualTimeout)
+        {
+            Listens = kind == "listen",
+            ReloadsOn = step["reload-on"]?.Label(),
+            HasCookies = step["cookies"]?.Choice<Switch>() != Switch.False,
+        };
     }
 
     /// <summary>The step's own headers replace the common ones, and an empty one removes it.</summary>

@@ -93,8 +93,6 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
         _startSeconds = Clock.Milliseconds(Web().StartedAt, Clock.Now) / 1000;
     }
 
-    public Task<bool> AnswersAsync(string address, CancellationToken cancel) => _readers[Reader.Guest].Http.SucceedsAsync(address, cancel);
-
     public async Task WaitForIndexAsync(CancellationToken cancel)
     {
         if (!await Poll.WithinAsync(IndexTimeout, TimeSpan.FromMilliseconds(500), FindsAsync, cancel))
@@ -127,6 +125,9 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
         _readers[Reader.Program].Http.DefaultRequestHeaders.Authorization = new("Bearer", TokenOf(0));
         _readers[Reader.StaffProgram].Http.DefaultRequestHeaders.Authorization = new("Bearer", ring.BoardToken);
     }
+
+    /// <param name="number">0 for the member's.</param>
+    public string TokenOf(int number) => $"connect_scoped_{_secret}{number}";
 
     public HttpClient ClientOf(Reader reader, Random random)
     {
@@ -203,8 +204,6 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
 
     [GeneratedRegex("data-after=\"([^\"]+)\"")]
     private static partial Regex After();
-
-    private string TokenOf(int number) => $"connect_scoped_{_secret}{number}";
 
     /// <summary>The first token is the member's, and the others are spread over all people.</summary>
     private async Task AddCredentialsAsync(CancellationToken cancel)

@@ -25,9 +25,6 @@ public sealed record PageKind(string Name, Reader Reader, Func<string> Address)
 {
     public bool NeedsSearch { get; init; }
 
-    /// <summary>This checkout is asked for <c>order=best</c>, and an earlier release for its usual search.</summary>
-    public bool IsRanked { get; init; }
-
     /// <summary>False if the answer grows with the board.</summary>
     public bool HasTarget { get; init; } = true;
 
@@ -74,45 +71,6 @@ public sealed class PageKinds(MeasuredBoard board)
     /// <summary>Kinds that add posts come last.</summary>
     public List<PageKind> All() =>
         [.. Lists(), .. Topics(), .. Personal(), .. Guests(), .. Staff(), .. Api(), .. Searches(), .. Changing()];
-
-    /// <summary>The kinds for <see cref="ReleasePagesRun"/>.</summary>
-    public List<PageKind> BesideRelease()
-    {
-        (string Name, Func<string> Words)[] queries =
-        [
-            ("a common word", () => Common),
-            ("a rare word", () => Rare),
-            ("a word of staff channels", () => BoardRows.StaffWord),
-            ("two words", () => $"{Common}+{Common}"),
-            ("the beginning of a word", () => $"{GeneratedText.WordAt(Random.Next(3000))}*"),
-        ];
-        return
-        [
-            Member("front page", () => "/"),
-            Member("a channel", () => $"/c/{Channel}"),
-            Member("unread topics", () => "/unread"),
-            Member("notifications", () => "/notifications"),
-            Member("any topic", () => $"/t/{Topic}"),
-            Member("a long topic, last page", () => $"/t/{board.Samples.Topics[1]}?end=1"),
-            Guest("front page", () => "/"),
-            Guest("a channel", () => $"/c/{Channel}"),
-            Guest("any topic", () => $"/t/{Topic}"),
-            Moderator("front page", () => "/"),
-            Api("posts of any topic", () => $"/topics/{Topic}/posts"),
-            Member("search page, newest first", () => $"/search?q={Common}&order=newest") with
-            {
-                NeedsSearch = true,
-            },
-            .. queries.Select(q => Search($"search: {q.Name}", q.Words)),
-            .. queries.Select(q => Search($"best: {q.Name}", q.Words) with { IsRanked = true }),
-        ];
-
-        static PageKind Search(string name, Func<string> words) =>
-            Api(name, () => $"/search?q={words()}&limit=20") with
-            {
-                NeedsSearch = true,
-            };
-    }
 
     private static PageKind Member(string name, Func<string> address) => new(name, Reader.Member, address);
 

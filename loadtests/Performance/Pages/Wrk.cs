@@ -46,22 +46,6 @@ public static partial class Wrk
             end
             """;
 
-    /// <summary>A script that requests these paths one after the other with gzip, with each of the cookies in turn.</summary>
-    /// <remarks>It poses as a text browser, so a board counts the view, and marks the page as read without a further request.</remarks>
-    /// <param name="asked">The number of requests before, so that it goes on where they have ended.</param>
-    public static string Walking(IEnumerable<string> paths, long asked, IEnumerable<string> cookies) =>
-        $$"""
-            wrk.headers["Accept-Encoding"], wrk.headers["User-Agent"] = "gzip", "Lynx/2.9.0 libwww-FM/2.14"
-            local cookies, paths, sent = { {{string.Join(',', cookies.Select(c => $"[[{c}]]"))}} }, {}, {{asked}}
-            for path in string.gmatch([[{{string.Join(' ', paths)}}]], "%S+") do paths[#paths + 1] = path end
-            function request()
-              sent = sent + 1
-              -- In the next round, each page gets another reader.
-              if #cookies > 0 then wrk.headers["Cookie"] = cookies[(sent % #paths + math.floor(sent / #paths)) % #cookies + 1] end
-              return wrk.format(nil, paths[sent % #paths + 1])
-            end
-            """;
-
     /// <summary>A script that sends this text to the API again and again, each time with a new idempotency key.</summary>
     /// <param name="text">Needs no escapes in JSON.</param>
     public static string Posting(string token, string text) =>

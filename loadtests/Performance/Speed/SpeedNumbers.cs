@@ -14,7 +14,7 @@ public sealed record Turn(double Rate, double? P99, double WebMicroseconds, doub
 
 /// <summary>One kind of request, and what it is compared with: the guests' topic page, a constant page, or single rows.</summary>
 /// <param name="Bytes">The size of the page as transferred, or of the post's text.</param>
-public sealed record Comparison(string Kind, int Bytes, List<Turn> Board, List<Turn> Baseline)
+public record Comparison(string Kind, int Bytes, List<Turn> Board, List<Turn> Baseline)
 {
     public double Rate => Board.Median(t => t.Rate);
 

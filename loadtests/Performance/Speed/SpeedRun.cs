@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Connect.LoadTests.Harness;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Performance.Pages;
@@ -34,17 +33,11 @@ public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, Cancellati
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60),
         LongestRest = TimeSpan.FromSeconds(8);
 
-    /// <summary>A full page names more people than this.</summary>
-    private const int FewestNames = 10;
-
     private readonly BigBoard _board = new(topics: 1500, posts: 6000, bigTopicPosts: 300);
     private readonly RingMember _node = ring.Nodes[0];
     private readonly HttpClient _api = PostingClient.Connect(ring.Nodes[0].Settings.Web.Url, ring.BoardToken);
     private readonly List<string> _cookies = [];
     private readonly List<double> _elsewhere = [];
-
-    /// <summary>Why the turns so far are not valid.</summary>
-    public IReadOnlyList<string> Void => VoidOf(_elsewhere);
 
     private string Url => _node.Settings.Web.Url;
 
@@ -63,39 +56,8 @@ public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, Cancellati
 
     public void Dispose() => _api.Dispose();
 
-    /// <summary>Fills the board for <see cref="ReleaseRun"/>. Posts come last, because they change the pages.</summary>
-    internal async Task<List<SpeedLoad>> LoadsAsync()
-    {
-        var (kinds, loads) = (await PrepareAsync(), new List<SpeedLoad>());
-        var posts = await BoardTopic.CreateAsync(_api, "Posts", cancel);
-        string[] compared =
-        [
-            SpeedNumbers.MemberTopic,
-            SpeedNumbers.GuestTopic,
-            SpeedNumbers.MemberFront,
-            SpeedNumbers.MemberChannel,
-            SpeedNumbers.MemberTopicWhilePosting,
-            SpeedNumbers.MemberFrontWhilePosting,
-        ];
-        foreach (var kind in compared.Select(name => kinds.Single(k => k.Name == name)).Append(await WholeTopicAsync()))
-        {
-            // An empty list would be fast.
-            if ((await CopyAsync(kind, "identity")).AsSpan().Count("person"u8) < FewestNames)
-                throw new MeasurementException($"{kind.Url} does not show the inserted rows.");
-            loads.Add(new(kind.Name, (await CopyAsync(kind, Encodings)).Length, (seconds, counts) => CheckedAsync(kind, seconds, counts)));
-        }
-        return [.. loads, new("posts", Text.Length, async (seconds, _) => (await PostAsync(posts, seconds)).Turn)];
-
-        async Task<Turn> CheckedAsync(Kind kind, int seconds, bool counts)
-        {
-            var turn = await TurnAsync(kind, seconds, counts);
-            await CheckSignedInAsync(_cookies[0]);
-            return turn;
-        }
-    }
-
     /// <summary>Waits until the node uses less than a fifth of a core. After its turn, it still compiles code or indexes posts.</summary>
-    internal async Task RestAsync()
+    private async Task RestAsync()
     {
         var look = TimeSpan.FromMilliseconds(250);
         for (var end = Clock.After(Clock.Now, LongestRest); Clock.Now < end; )
@@ -106,19 +68,6 @@ public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, Cancellati
                 return;
         }
         await progress.WriteLineAsync($"{Url} is still busy, which slows the next turn");
-    }
-
-    /// <summary>Unlike the first page of the big topic, it has a position for its live stream.</summary>
-    private async Task<Kind> WholeTopicAsync()
-    {
-        const int Posts = 50;
-        var topic = (await BoardTopic.CreateAsync(_api, "One full page", cancel)).Id;
-        for (var i = 1; i < Posts; i++)
-        {
-            using var answer = await _api.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"To person{i}: {Text}" }, cancel);
-            answer.EnsureSuccessStatusCode();
-        }
-        return new($"topic of {Posts} posts, one member", $"{Url}/t/{topic}", _cookies[..1]);
     }
 
     /// <summary>Fills the board, and signs its members in.</summary>
@@ -253,7 +202,7 @@ public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, Cancellati
             throw new MeasurementException("A member is not signed in any more.");
     }
 
-    internal Task ReportAsync(Comparison c) =>
+    private Task ReportAsync(Comparison c) =>
         progress.WriteLineAsync($"{c.Kind}: {c.Rate:n0}/s, p99 {c.P99:0.0} ms; beside it {c.Baseline.Median(t => t.Rate):n0}/s");
 
     /// <param name="Cookies">Of the members who read in turn; none for guests.</param>

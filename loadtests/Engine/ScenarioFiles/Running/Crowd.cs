@@ -29,10 +29,17 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
     private readonly Values _setup = new(null) { Token = target.Token ?? "" };
     private readonly ConcurrentDictionary<long, string> _firstErrors = new();
     private Person[] _people = [];
+    private volatile SampleLog? _samples;
 
     public int Count => _people.Length;
 
     public int OpenPages => _people.Count(person => person.HasOpenPage);
+
+    /// <summary>Of the people who have opened a stream, the share whose last one is open; 1 if nobody has.</summary>
+    public double OpenShare => _people.Count(person => person.HasListened) is > 0 and var all ? (double)OpenPages / all : 1;
+
+    /// <summary>Of the iteration that has ended last.</summary>
+    public Answer? LastAnswer { get; private set; }
 
     public AcknowledgedPosts Posts { get; } = new(readsPrivate: target.Ring is not null);
 
@@ -42,7 +49,7 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
     {
         if (file.Setup is { } setup)
         {
-            var first = new Person(Client(0), _setup, Posts);
+            var first = new Person(Client(0), _setup, Posts, Record);
             await new Visit(first, _setup).PrepareAsync(setup, "The set-up", cancel);
             first.ClosePage();
         }
@@ -69,10 +76,12 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
     /// <summary>A copy is always the same person. In an open load, the people take turns, or each iteration is a new visitor.</summary>
     public async Task<Response> RunAsync(ScenarioContext context)
     {
+        _samples = context.Samples;
         var isNew = context.Copy is null && file.People is null && file.EachPerson is null;
         var person = isNew ? NewPerson(_people.Length + context.Number) : _people[(context.Copy ?? context.Number) % _people.Length];
         var visit = new Visit(person, new(person.Values) { Iteration = context.Number + 1 });
         var response = await visit.MeasureAsync(file.Steps, context, _firstErrors);
+        LastAnswer = visit.Page;
         if (isNew)
             person.ClosePage();
         return response;
@@ -94,7 +103,10 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
         );
 
     /// <param name="number">From 0.</param>
-    private Person NewPerson(long number) => new(Client(number), new(_setup) { Person = number + 1 }, Posts);
+    private Person NewPerson(long number) => new(Client(number), new(_setup) { Person = number + 1 }, Posts, Record);
+
+    /// <summary>A page can stay open for longer than one load. Its requests count for the latest one.</summary>
+    private void Record(Sample sample) => _samples?.Add(sample);
 
     private HttpClient Client(long person) =>
         _clients.GetOrAdd(from is null ? 0 : (int)(person % MaxAddresses), place => new(() => NewClient(place))).Value;

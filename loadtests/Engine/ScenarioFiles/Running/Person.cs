@@ -12,7 +12,8 @@ internal sealed record Exchange(Response Response, Answer? Answer, bool IsRefuse
 
 /// <summary>A simulated person: their cookies, and their requests. None of them goes to another site than the target.</summary>
 /// <param name="http">Has the target as its base address, and handles neither cookies nor redirects.</param>
-internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts posts)
+/// <param name="record">Gets the requests that an open page sends by itself.</param>
+internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts posts, Action<Sample> record)
 {
     /// <summary>As in browsers.</summary>
     private const int MaxRedirects = 20;
@@ -26,6 +27,8 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
     /// <summary>What the person's preparation has taken.</summary>
     public Values Values => values;
 
+    public bool HasListened => _page is not null;
+
     public bool HasOpenPage => _page is { Reading.IsCompleted: false };
 
     public void ClosePage() => _page?.Closing.Cancel();
@@ -34,8 +37,9 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
     public Task ReopenPageAsync() => _page?.ReopenAsync() ?? Task.CompletedTask;
 
     /// <summary>Follows the redirects that the step does not expect. Of the checks, only the status is applied.</summary>
+    /// <param name="page">For a stream, the address of its page.</param>
     /// <exception cref="StepException">The address is on another site.</exception>
-    public async Task<Exchange> SendAsync(RequestStep step, Request request, IReadOnlyList<(string Name, string Value)> headers)
+    public async Task<Exchange> SendAsync(RequestStep step, Request request, IReadOnlyList<(string Name, string Value)> headers, Uri? page)
     {
         if (!IsOnTarget(request.Address))
             throw new StepException(step.Line, "the address is not on the target");
@@ -47,7 +51,7 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
         {
             for (var redirects = 0; ; redirects++)
             {
-                using var message = MessageOf(request, headers);
+                using var message = MessageOf(request, headers, step.HasCookies);
                 var until = step.Listens ? HttpCompletionOption.ResponseHeadersRead : HttpCompletionOption.ResponseContentRead;
                 var answer = await http.SendAsync(message, until, limit.Token);
                 var isStream = step.Listens && answer.Content.Headers.ContentType?.MediaType == "text/event-stream";
@@ -55,7 +59,8 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
                 var status = (int)answer.StatusCode;
                 node ??= NodeHeader.Of(answer);
                 received.InsertRange(0, HeadersOf(answer));
-                KeepCookies(request.Address, answer);
+                if (step.HasCookies)
+                    KeepCookies(request.Address, answer);
                 var next = answer.Headers.Location is { } location ? new Uri(request.Address, location) : null;
                 isPending |= status == 202 || (request.Method == HttpMethod.Post && AcknowledgedPosts.IsPending(next));
                 if (!isRecorded && status is not (307 or 308))
@@ -75,7 +80,7 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
                     };
                     var last = new Answer(status, request.Address, content, answer.Content.Headers.ContentType?.CharSet, received);
                     if (isStream)
-                        Listen(answer, () => SendAsync(step, request, headers));
+                        Listen(answer, () => SendAsync(step, request, headers, page), ReloadOf(step, page, headers));
                     return new(response with { Node = node }, last, IsRefused: redirects == 0 && status is 429 or 503);
                 }
                 if (!IsOnTarget(next) || redirects == MaxRedirects)
@@ -97,23 +102,36 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
     private static IEnumerable<(string Name, string Value)> HeadersOf(HttpResponseMessage answer) =>
         answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated).SelectMany(h => h.Value, (h, value) => (h.Key, value));
 
-    /// <summary>A person has one open page, so this ends their last stream. Events are read and dropped.</summary>
-    private void Listen(HttpResponseMessage answer, Func<Task> reopen)
+    private PageReload? ReloadOf(RequestStep step, Uri? page, IReadOnlyList<(string Name, string Value)> headers)
+    {
+        return step.ReloadsOn is { } name && page is not null ? new(name, LoadAsync) : null;
+
+        async Task LoadAsync()
+        {
+            var sent = Clock.Now;
+            var (response, _, _) = await SendAsync(step with { Listens = false }, new(HttpMethod.Get, page), headers, null);
+            record(new($"reload on {step.ReloadsOn}", sent, sent, Clock.Now, response.Outcome, response.Detail) { Node = response.Node });
+        }
+    }
+
+    /// <summary>A person has one open page, so this ends their last stream. Without a reload, events are read and dropped.</summary>
+    private void Listen(HttpResponseMessage answer, Func<Task> reopen, PageReload? reload)
     {
         var closing = new CancellationTokenSource();
         Interlocked.Exchange(ref _page, new(closing, ReadAsync(), reopen))?.Closing.Cancel();
 
         async Task ReadAsync()
         {
+            var reading = reload?.FollowAsync(answer.Content, closing.Token) ?? answer.Content.CopyToAsync(Stream.Null, closing.Token);
             using (answer)
-                await answer.Content.CopyToAsync(Stream.Null, closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private bool IsOnTarget(Uri address) =>
         Uri.Compare(address, Target, UriComponents.SchemeAndServer, UriFormat.UriEscaped, StringComparison.OrdinalIgnoreCase) == 0;
 
-    private HttpRequestMessage MessageOf(Request request, IReadOnlyList<(string Name, string Value)> headers)
+    private HttpRequestMessage MessageOf(Request request, IReadOnlyList<(string Name, string Value)> headers, bool hasCookies)
     {
         var message = new HttpRequestMessage(request.Method, request.Address) { Content = request.Content?.Invoke() };
         foreach (var (name, value) in headers)
@@ -123,7 +141,7 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
             ofContent.Remove(name);
             ofContent.TryAddWithoutValidation(name, value);
         }
-        if (_cookies.GetCookieHeader(request.Address) is { Length: > 0 } cookies)
+        if (hasCookies && _cookies.GetCookieHeader(request.Address) is { Length: > 0 } cookies)
             message.Headers.TryAddWithoutValidation("Cookie", cookies);
         return message;
     }

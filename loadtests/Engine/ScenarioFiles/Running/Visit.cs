@@ -17,7 +17,8 @@ internal sealed class Visit(Person person, Values values)
     /// <summary>After a request that could not be made. Without it, a closed load would fill the memory with such samples.</summary>
     private static readonly TimeSpan UnsentPause = TimeSpan.FromMilliseconds(10);
 
-    private Answer? _page;
+    /// <summary>The last answer that is no stream.</summary>
+    public Answer? Page { get; private set; }
 
     /// <summary>Runs an iteration of the load. No request is repeated.</summary>
     /// <param name="firstErrors">Gets the first error of each step, by its line.</param>
@@ -68,10 +69,9 @@ internal sealed class Visit(Person person, Values values)
     }
 
     /// <summary>The requests and pauses, with one choice in each weighted list.</summary>
-    private static IEnumerable<Step> Way(Step step) =>
-        step is GroupStep group ? group.Choose(Random.Shared.NextDouble()).SelectMany(Way) : [step];
+    private IEnumerable<Step> Way(Step step) => step is GroupStep group ? group.Choose(values.Random.NextDouble()).SelectMany(Way) : [step];
 
-    private static TimeSpan Length(PauseStep pause) => pause.Least + (pause.Most - pause.Least) * Random.Shared.NextDouble();
+    private TimeSpan Length(PauseStep pause) => pause.Least + (pause.Most - pause.Least) * values.Random.NextDouble();
 
     private static bool IsError(Exchange exchange) => exchange.Response.Outcome is not (Outcome.Ok or Outcome.Pending);
 
@@ -94,10 +94,10 @@ internal sealed class Visit(Person person, Values values)
     {
         try
         {
-            var request = step.Request(values, person.Target, _page);
+            var request = step.Request(values, person.Target, Page);
             (string, string)[] headers = [.. step.Headers.Select(header => (header.Name, HeaderValue(header.Value)))];
             var sent = Clock.Now;
-            var exchange = await person.SendAsync(step, request, headers);
+            var exchange = await person.SendAsync(step, request, headers, Page?.Address);
             var completed = Clock.Now;
             if (!IsError(exchange) && Use(step, exchange.Answer!) is { } fault)
                 exchange = exchange with { Response = Response.Wrong(fault) with { Node = exchange.Response.Node } };
@@ -124,12 +124,12 @@ internal sealed class Visit(Person person, Values values)
             return fault;
         foreach (var take in step.Takes)
         {
-            if (take.From(answer) is not { } value)
+            if (take.From(answer, values.Random) is not { } value)
                 return $"line {take.Line}: the answer has no value for '{take.Name}'";
             values[take.Name] = value;
         }
         if (!step.Listens)
-            _page = answer;
+            Page = answer;
         return null;
     }
 }

@@ -47,7 +47,7 @@ internal sealed class DataFeed
     private string[] Row(Values values) =>
         _order switch
         {
-            Order.Random => _rows[Random.Shared.Next(_rows.Length)],
+            Order.Random => _rows[values.Random.Next(_rows.Length)],
             Order.Circular when values.Iteration > 0 => _rows[Interlocked.Increment(ref _next) % _rows.Length],
             _ => _rows[Math.Max(0, values.Person - 1) % _rows.Length],
         };

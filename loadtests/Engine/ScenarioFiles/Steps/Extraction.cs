@@ -71,7 +71,7 @@ internal sealed class Extraction
     }
 
     /// <returns>Null if the answer has no such value.</returns>
-    public string? From(Answer answer)
+    public string? From(Answer answer, Random random)
     {
         var found = _find(answer);
         if (_regex is not null)
@@ -80,7 +80,7 @@ internal sealed class Extraction
         {
             Pick.First => found.FirstOrDefault(),
             Pick.Last => found.LastOrDefault(),
-            _ => found.Shuffle().FirstOrDefault(),
+            _ => found.ToList() is [_, ..] all ? all[random.Next(all.Count)] : null,
         };
     }
 

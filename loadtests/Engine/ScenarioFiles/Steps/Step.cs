@@ -37,6 +37,12 @@ internal sealed record RequestStep(
 {
     /// <summary>The answer is a live stream, which stays open.</summary>
     public bool Listens { get; init; }
+
+    /// <summary>The event of the stream after which the page before it is loaded again; null for none.</summary>
+    public string? ReloadsOn { get; init; }
+
+    /// <summary>False if the person's cookies are neither sent nor changed.</summary>
+    public bool HasCookies { get; init; } = true;
 }
 
 /// <param name="Content">Makes the content, again for a redirect; null if there is none.</param>

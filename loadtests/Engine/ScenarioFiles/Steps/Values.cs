@@ -18,6 +18,9 @@ internal sealed class Values(Values? outer)
     /// <summary>From 1; 0 before the load.</summary>
     public long Iteration { get; init; }
 
+    /// <summary>Within one process, the same person and iteration get the same numbers. So two boards can get the same visits.</summary>
+    public Random Random => field ??= new(HashCode.Combine(Person, Iteration));
+
     public string this[string name]
     {
         get => _taken.TryGetValue(name, out var value) ? value : outer![name];

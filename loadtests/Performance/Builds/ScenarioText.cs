@@ -1,0 +1,62 @@
+using Connect.LoadTests.Results;
+using Connect.LoadTests.Ring;
+
+namespace Connect.LoadTests.Performance.Builds;
+
+/// <summary>Scenarios for a <see cref="KeptBoard"/>: the examples, and those with one kind of request.</summary>
+internal static class ScenarioText
+{
+    public const string Posts = "posts";
+
+    private const string Reply = "json: { body: \"A short reply of one or two sentences, as most replies are.\" }";
+
+    /// <summary>Posts in one topic through the API.</summary>
+    public static string Posting(Guid topic) => Of(Posts, $"steps: [{{ {Post(topic)} }}]");
+
+    /// <summary>The file of an example.</summary>
+    public static string PathOf(string example) => Path.Combine(Provenance.Repository, $"loadtests/examples/{example}.yaml");
+
+    public static string Example(string name) => File.ReadAllText(PathOf(name));
+
+    public static string OfGuests(string name, string path) => Of(name, $"steps: [{{ get: \"{path}\" }}]");
+
+    /// <summary>With the token of a member.</summary>
+    public static string OfProgram(string name, string path) =>
+        Of(name, $$"""steps: [{ get: "/api/v1{{path}}", headers: { Authorization: "Bearer ${tokens.token}" } }]""");
+
+    /// <param name="person">The number of the only reader; null for 200 members in turn.</param>
+    /// <param name="postsIn">Every twentieth request is a post in this topic; null for none.</param>
+    public static string OfMembers(string name, string path, int? person = null, Guid? postsIn = null) =>
+        Of(
+            name,
+            $$"""
+            people: {{(person is null ? 200 : 1)}}
+            each-person:
+              - get: /signin
+              - submit: form:has([name=Password])
+                form: { Name: "{{(person is null ? "${members.name}" : $"person{person}")}}", Password: "${members.password}" }
+            steps:
+              - { weight: 19, get: "{{path}}", check: { contains: /signout } }
+              {{(postsIn is { } topic ? $"- {{ weight: 1, {Post(topic)} }}" : "")}}
+            """
+        );
+
+    private static string Post(Guid topic) =>
+        $"post: /api/v1/topics/{topic}/posts, cookies: false, "
+        + """headers: { Authorization: "Bearer ${token}", Idempotency-Key: "${uuid}" }, """
+        + Reply;
+
+    private static string Of(string name, string rest) =>
+        $$"""
+            name: "{{name}}"
+            data:
+              members: { file: members.csv, order: constant }
+              profiles: members.csv
+              tokens: tokens.csv
+              topics: topics.csv
+              posts: posts.csv
+              words: words.csv
+            headers: { Accept-Language: en, User-Agent: "{{Browser.Firefox}}" }
+            {{rest}}
+            """;
+}
