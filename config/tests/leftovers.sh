@@ -40,14 +40,17 @@ for old in /dev/shm/connect-test.* "${TMPDIR:-/tmp}"/connect-test.*; do
 done
 
 # The mark of a run that another one has started begins with the mark of that one, whose sweep then finds both.
+# Its folder has the process id of that one too.
 mark=CONNECT_TEST_RUN=${CONNECT_TEST_RUN:+$CONNECT_TEST_RUN-}$$-$(date +%s)
 if in_memory; then temporary=/dev/shm; else temporary=${TMPDIR:-/tmp}; fi
-temporary=$(mktemp -d "$temporary/connect-test.$$.XXXXXX")
+owner=${mark#*=}
+temporary=$(mktemp -d "$temporary/connect-test.${owner%%-*}.XXXXXX")
 
 # shellcheck disable=SC2317 # the trap calls it
 finish() {
+  local folder
   sweep "$mark" >/dev/null || true
-  delete "$temporary"
+  for folder in "$temporary" "${temporary%/*}/connect-test.$$".*; do delete "$folder"; done
 }
 trap finish EXIT
 trap 'exit 130' INT
