@@ -87,19 +87,22 @@ internal sealed partial record KeptBoard(string Folder, Engine Engine, BoardSize
     public ScenarioFile Read(string text, int? people, Build build)
     {
         text = People().Replace(text, count => $"{Math.Min(people ?? int.Parse(count.Value), Members)}");
-        var file = Path.Combine(Folder, $"{Guid.NewGuid():N}.yaml");
-        File.WriteAllText(file, build.PagesReportReading ? text : ReportOfReading().Replace(text, ""));
+        var folder = Directory.CreateTempSubdirectory("connect-scenario-").FullName;
+        var file = Path.Combine(folder, "scenario.yaml");
         try
         {
+            foreach (var data in Directory.GetFiles(Folder, "*.csv"))
+                File.Copy(data, Path.Combine(folder, Path.GetFileName(data)));
+            File.WriteAllText(file, build.PagesReportReading ? text : ReportOfReading().Replace(text, ""));
             return ScenarioFile.Read(file);
         }
         catch (ScenarioFileException e)
         {
-            throw new MeasurementException(e.Message.Replace(file, "The scenario", StringComparison.Ordinal), e);
+            throw new MeasurementException(e.Message.Replace(folder + "/", "", StringComparison.Ordinal), e);
         }
         finally
         {
-            File.Delete(file);
+            Directory.Delete(folder, recursive: true);
         }
     }
 
