@@ -62,7 +62,8 @@ internal static class ReleasePagesVerb
             if (numbers.Count == 0)
                 return failures.Count == 0 ? null : throw new MeasurementException($"There is no result: {string.Join("; ", failures)}.");
             var title = $"Times slower than {run.Get(release)}, {run.Server}";
-            return new(title, numbers, ReleasePagesNumbers.Body(numbers), numbers.SelectMany(board => board.Verdicts()), failures);
+            var verdicts = numbers.SelectMany(board => board.Verdicts(new ReleaseIndex(other.Folder).Ranks)).ToList();
+            return new(title, numbers, ReleasePagesNumbers.Body(numbers), verdicts, failures);
 
             async Task<ReleasePagesNumbers> CompareAsync(KeptBoard board)
             {

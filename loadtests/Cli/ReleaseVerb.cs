@@ -36,7 +36,8 @@ internal static class ReleaseVerb
             var other = ring is null ? Build.Of(run.Get(release)!) : Build.Of(ring);
             var board = await BuildsVerb.BoardAsync(run, other, Size, cancel, ring?.Nodes[0].Settings.Database.Engine);
             await using var builds = new BuildComparison([new(Build.Checkout, board), new(other, board)]);
-            await builds.StartAsync(run.Port, cancel);
+            // The ring in --beside usually has the hundred ports after those of --port.
+            await builds.StartAsync(ring is null ? run.Port : run.Port + 200, cancel);
             var (numbers, results) = (new List<ReleaseKind>(), new List<BuildResult>());
             foreach (var (name, scenario) in Kinds(board.Topics))
             {

@@ -95,6 +95,8 @@ internal sealed class BuildLoad(BuildNode node, ScenarioFile file) : IDisposable
         Result.Alternating.Add(turn);
         Console.WriteLine(turn.Row());
         // The search for the limit overloads a node on purpose, and judges each turn itself.
+        if (plan is { FindsLimit: false, Clients: null })
+            Result.Void.AddRange(load.Void.Select(reason => $"{file.Name}, {Result.Name}: {reason}"));
         EndTurns(plan.FindsLimit ? null : load);
 
         // Far more than 1 % of the requests were slow. Going on would only make a long queue.

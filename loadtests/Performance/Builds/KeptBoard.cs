@@ -55,7 +55,7 @@ internal sealed partial record KeptBoard(string Folder, Engine Engine, BoardSize
         if (Directory.Exists(kept.Folder))
             return kept;
         Console.WriteLine($"Generating {size.Posts:n0} posts and their search index, once: {kept.Folder}");
-        var draft = kept with { Folder = $"{kept.Folder}.{Environment.ProcessId}" };
+        var draft = kept with { Folder = $"{kept.Folder}.{Guid.NewGuid():N}" };
         Directory.CreateDirectory(draft.Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         try
         {
@@ -120,9 +120,14 @@ internal sealed partial record KeptBoard(string Folder, Engine Engine, BoardSize
         await board.FillAsync(cancel);
         WriteData(board, await board.AddPasswordsAsync(FirstMember + Members, cancel));
         var (index, file) = (new ReleaseIndex(build.Folder), Path.Combine(Folder, "search.db"));
-        await index.WriteAsync(board, file, cancel);
-        await index.CopyAsync(board, file, ring, board.Node, cancel);
-        File.Delete(file);
+        if (index.CanBeWritten)
+        {
+            await index.WriteAsync(board, file, cancel);
+            await index.CopyAsync(board, file, ring, board.Node, cancel);
+            File.Delete(file);
+        }
+        else
+            ReleaseIndex.Delete(board.Node);
         // So each copy of the server loads all pages at its start.
         await board.SqlAsync(c => c.Execute("SET GLOBAL innodb_buffer_pool_dump_pct = 100"), cancel);
         await temporary.StopAsync(cancel);

@@ -64,7 +64,7 @@ public sealed record ComparedKind(string Kind, List<TimedAnswer> Checkout, List<
 /// <param name="HiddenShare">Of the generated posts, those in channels for moderators.</param>
 public sealed record ReleasePagesNumbers(int Posts, double HiddenShare, IReadOnlyList<ComparedKind> Kinds)
 {
-    /// <summary>How many times as long as in the release a request may take, and a search by relevance.</summary>
+    /// <summary>How many times as long as in the release a request may take, and a search by relevance beside one by date.</summary>
     private const double MaxRatio = 1.1,
         MaxRankedRatio = 3;
 
@@ -75,8 +75,9 @@ public sealed record ReleasePagesNumbers(int Posts, double HiddenShare, IReadOnl
         + $"answer. Posts come from {ComparedKind.Writers} clients, and their time is that for four posts of each.\n"
         + string.Concat(boards.Select(board => board.Section()));
 
-    public IEnumerable<Verdict> Verdicts() =>
-        Kinds.Select(k => new Verdict($"{Posts:n0} posts, {k.Kind}", k.IsRanked ? MaxRankedRatio : MaxRatio, k.Ratio));
+    /// <param name="releaseRanks">The release can search by relevance too.</param>
+    public IEnumerable<Verdict> Verdicts(bool releaseRanks = false) =>
+        Kinds.Select(k => new Verdict($"{Posts:n0} posts, {k.Kind}", k.IsRanked && !releaseRanks ? MaxRankedRatio : MaxRatio, k.Ratio));
 
     private static double PerSecond(List<TimedAnswer> answers) => answers[0].Items * 1000 / ComparedKind.Median(answers);
 

@@ -51,11 +51,11 @@ internal static class ScenarioText
             name: "{{name}}"
             data:
               members: { file: members.csv, order: constant }
-              profiles: members.csv
+              profiles: { file: members.csv, order: random }
               tokens: tokens.csv
-              topics: topics.csv
-              posts: posts.csv
-              words: words.csv
+              topics: { file: topics.csv, order: random }
+              posts: { file: posts.csv, order: random }
+              words: { file: words.csv, order: random }
             headers: { Accept-Language: en, User-Agent: "{{Browser.Firefox}}" }
             {{rest}}
             """;

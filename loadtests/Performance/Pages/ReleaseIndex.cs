@@ -24,6 +24,22 @@ public sealed class ReleaseIndex(string programs) : AssemblyLoadContext
 
     private readonly AssemblyDependencyResolver _files = new(Path.Combine(programs, "BoardWeb.dll"));
 
+    /// <summary>False for e8f6dad4. Its board must make the index itself.</summary>
+    public bool CanBeWritten => TypeOf("SearchIndex").GetRuntimeProperties().Any(property => property.Name == "ComparedFor");
+
+    /// <summary>Whether the release can search by relevance.</summary>
+    public bool Ranks => TypeOf("SearchIndex").Assembly.GetType("Connect.BoardWeb.Reading.Search.RankedSearch") is not null;
+
+    /// <summary>Deletes the index of a node whose board does not run.</summary>
+    /// <returns>Its path.</returns>
+    public static string Delete(RingMember node)
+    {
+        var own = node.Settings.Resolve(node.Settings.Web.SearchFile);
+        foreach (var end in new[] { "", "-wal", "-shm" })
+            File.Delete(own + end);
+        return own;
+    }
+
     /// <summary>Marks an index as one for the rows of a node, and gives that node a copy. Its board must not run.</summary>
     public async Task CopyAsync(MeasuredBoard board, string file, RingUnderTest ring, RingMember node, CancellationToken cancel)
     {
@@ -33,10 +49,7 @@ public sealed class ReleaseIndex(string programs) : AssemblyLoadContext
         // With another version, a board compares all posts with its index.
         using (var index = await OpenAsync(board, file, cancel))
             Call(index, "set_ComparedFor", report.RowsVersion);
-        var own = node.Settings.Resolve(node.Settings.Web.SearchFile);
-        File.Delete(own + "-wal");
-        File.Delete(own + "-shm");
-        File.Copy(file, own, overwrite: true);
+        File.Copy(file, Delete(node));
     }
 
     public async Task WriteAsync(MeasuredBoard board, string file, CancellationToken cancel)

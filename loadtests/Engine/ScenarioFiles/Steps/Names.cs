@@ -54,7 +54,7 @@ internal sealed partial class Names
         {
             var (least, most) = (long.Parse(ends[1].Value), long.Parse(ends[2].Value));
             return least <= most
-                ? new(_ => $"{Random.Shared.NextInt64(least, most + 1)}")
+                ? new(values => $"{values.Random.NextInt64(least, most + 1)}")
                 : throw use.Mistake($"Write the smaller number of {name} first.");
         }
         throw use.Mistake($"Unknown variable '{name}'.{Advice(name)}");
