@@ -25,7 +25,7 @@ public sealed class RequestBudgetTests
         new("uncached topic, member", Statements: 2, Kilobytes: 428, visits => visits.UncachedTopicAsync(visits.Member)),
         new("read mark", Statements: 5, Kilobytes: 110, visits => visits.ReadMarkAsync()),
         new("opening a stream", Statements: 1, Kilobytes: 39, visits => visits.StreamAsync()),
-        new("reply, with the next page", Statements: 14, Kilobytes: 930, visits => visits.ReplyAsync()),
+        new("reply, with the next page", Statements: 15, Kilobytes: 840, visits => visits.ReplyAsync()),
         new("idle second", Statements: 5, Kilobytes: 224, visits => visits.IdleSecondAsync()),
     ];
 

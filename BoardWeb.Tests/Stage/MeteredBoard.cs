@@ -2,11 +2,14 @@ using System.Diagnostics;
 using Connect.BoardWeb.Api.Health;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.Node;
 using Connect.Node.Settings;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Xunit;
 
 namespace Connect.BoardWeb.Tests.Stage;
 
@@ -30,6 +33,8 @@ internal sealed class MeteredBoard : IAsyncDisposable
 
     public BoardNode Node { get; private set; } = null!;
 
+    private bool HasReadTopics => Node.Service<TopicRenewal>().IsDone;
+
     public static async Task<MeteredBoard> StartAsync()
     {
         var server = await Server.StartAsync(Engine.MariaDB);
@@ -41,6 +46,10 @@ internal sealed class MeteredBoard : IAsyncDisposable
             board.Node = await BoardNode.StartAsync(server, "n1", s => s.Database.MaxConnections = 5, services: LetServicesEnd)
         );
         await board.Node.ReadyAsync();
+        // If the daemon's first answer comes after the feed has started, the board is ready while it still has to read its topics again.
+        await Wait.UntilAsync(() => Task.FromResult(board.HasReadTopics), "the topics are read");
+        // First, or it could restart a service that fails while it is stopped.
+        await board.Node.Service<ServiceRestarter>().StopAsync(CancellationToken.None);
         foreach (var service in board.Node.App.Services.GetServices<IHostedService>().OfType<BackgroundService>())
         {
             if (service is not ReadMarks)
@@ -68,6 +77,7 @@ internal sealed class MeteredBoard : IAsyncDisposable
         var (bytes, statements) = (_allocations.Bytes, _sql.Statements.Count);
         await work();
         bytes = _allocations.Bytes - bytes;
+        Assert.True(HasReadTopics, "The board waits for the stopped TopicRenewal, so its requests send other statements than usual.");
         return new([.. _sql.Statements.Skip(statements)], bytes);
     }
 
