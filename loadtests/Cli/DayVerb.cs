@@ -46,7 +46,8 @@ internal static class DayVerb
             var (own, other) = (results[0], results.ElementAtOrDefault(1));
             var numbers = new DayNumbers(board.Size.Posts, own.People, own.Alternating, other?.Alternating ?? [], results.Sum(r => r.Lost));
             Console.WriteLine(numbers.Body());
-            return new($"A day on a busy board, {run.Server}", numbers, numbers.Body(), numbers.Verdicts(), numbers.Void())
+            var faults = numbers.Void().Concat(held is null ? [] : own.Void);
+            return new($"A day on a busy board, {run.Server}", numbers, numbers.Body(), numbers.Verdicts(), faults)
             {
                 Name = held is null ? run.Name : $"{run.Name}-hold",
             };

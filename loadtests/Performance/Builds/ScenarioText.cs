@@ -46,16 +46,20 @@ internal static class ScenarioText
         + """headers: { Authorization: "Bearer ${token}", Idempotency-Key: "${uuid}" }, """
         + Reply;
 
+    /// <summary>In random order, all builds get the same rows. But rows then repeat, so only addresses with a number of their own can
+    /// have it without hitting a cache.</summary>
+    private static string OrderFor(string steps) => steps.Contains("${iteration}", StringComparison.Ordinal) ? "random" : "circular";
+
     private static string Of(string name, string rest) =>
         $$"""
             name: "{{name}}"
             data:
               members: { file: members.csv, order: constant }
-              profiles: { file: members.csv, order: random }
+              profiles: { file: members.csv, order: {{OrderFor(rest)}} }
               tokens: tokens.csv
-              topics: { file: topics.csv, order: random }
-              posts: { file: posts.csv, order: random }
-              words: { file: words.csv, order: random }
+              topics: { file: topics.csv, order: {{OrderFor(rest)}} }
+              posts: { file: posts.csv, order: {{OrderFor(rest)}} }
+              words: { file: words.csv, order: {{OrderFor(rest)}} }
             headers: { Accept-Language: en, User-Agent: "{{Browser.Firefox}}" }
             {{rest}}
             """;

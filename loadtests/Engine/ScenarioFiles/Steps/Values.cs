@@ -18,8 +18,8 @@ internal sealed class Values(Values? outer)
     /// <summary>From 1; 0 before the load.</summary>
     public long Iteration { get; init; }
 
-    /// <summary>Within one process, the same person and iteration get the same numbers. So two boards can get the same visits.</summary>
-    public Random Random => field ??= new(HashCode.Combine(Person, Iteration));
+    /// <summary>Within one process, the same iteration gets the same numbers. So two boards can get the same visits.</summary>
+    public Random Random => field ??= new(HashCode.Combine(Iteration > 0 ? 0 : Person, Iteration));
 
     public string this[string name]
     {
