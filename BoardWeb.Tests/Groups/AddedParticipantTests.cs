@@ -18,7 +18,7 @@ public sealed class AddedParticipantTests(MariaDbStage stage)
         await stage.AdminAsync("PUT words", $"{{'word':'{word}','effect':'wait'}}");
         await stage.StepAsync();
         var titled = await StartAsync(ann, $"'moderators':true,'title':'{word}'");
-        var topic = await StartAsync(ann, "'moderators':true,'title':'Help'");
+        var topic = await StartAsync(ann, "'moderators':true,'title':'Trouble'");
         var post = JsonNode.Parse(await ann.Api.ExpectAsync(201, $"POST topics/{topic}/posts", $"{{'body':'{word}'}}"))!["id"];
 
         foreach (var each in new[] { titled, topic })
