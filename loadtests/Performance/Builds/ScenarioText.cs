@@ -46,8 +46,8 @@ internal static class ScenarioText
         + """headers: { Authorization: "Bearer ${token}", Idempotency-Key: "${uuid}" }, """
         + Reply;
 
-    /// <summary>In random order, all builds get the same rows. But rows then repeat, so only addresses with a number of their own can
-    /// have it without hitting a cache.</summary>
+    /// <summary>Random order gives all builds the same rows, but repeats some. So it is used only if the number of the iteration
+    /// makes each address unique.</summary>
     private static string OrderFor(string steps) => steps.Contains("${iteration}", StringComparison.Ordinal) ? "random" : "circular";
 
     private static string Of(string name, string rest) =>

@@ -53,7 +53,7 @@ internal sealed partial class Names
         if (RandomNumber().Match(name) is { Success: true, Groups: var ends })
         {
             var (least, most) = (long.Parse(ends[1].Value), long.Parse(ends[2].Value));
-            // Two boards get the same choices. A large range may serve as a unique name, for which the seeds of iterations are too few.
+            // Two boards get the same numbers from a small range. Large ranges often serve as unique names, so they are not seeded.
             return least <= most
                 ? new(values => $"{(most - least < ushort.MaxValue ? values.Random : Random.Shared).NextInt64(least, most + 1)}")
                 : throw use.Mistake($"Write the smaller number of {name} first.");
