@@ -23,6 +23,8 @@ internal sealed class BuildComparison(IReadOnlyList<BuildNode> nodes) : IAsyncDi
         LongestFirstRest = TimeSpan.FromMinutes(2),
         LongestRest = TimeSpan.FromSeconds(10);
 
+    private int _runs;
+
     public IReadOnlyList<BuildNode> Nodes => nodes;
 
     public async Task StartAsync(int port, CancellationToken cancel)
@@ -37,7 +39,8 @@ internal sealed class BuildComparison(IReadOnlyList<BuildNode> nodes) : IAsyncDi
     /// <exception cref="MeasurementException">The scenario has a mistake, its preparation failed, or a program has ended.</exception>
     public async Task<List<BuildResult>> RunAsync(string scenario, BuildPlan plan, CancellationToken cancel, int? count = null)
     {
-        var files = nodes.Take(count ?? nodes.Count).Select(node => node.Board.Read(scenario, plan.People, node.Build)).ToList();
+        var run = _runs++;
+        var files = nodes.Take(count ?? nodes.Count).Select(node => node.Board.Read(scenario, plan.People, node.Build, run)).ToList();
         var (rate, loads) = (RateOf(plan, files[0]), nodes.Zip(files, (node, file) => new BuildLoad(node, file)).ToList());
         try
         {

@@ -13,7 +13,7 @@ public sealed record BuildNumbers(int Posts, BuildResult Checkout, BuildResult B
 
     public IEnumerable<string> Void() =>
         Both.Where(build => FindsLimit && !RateSearch.HasLimit(build.Alternating))
-            .Select(build => $"{build.Name} has held no rate, or was not overloaded just above its highest one")
+            .Select(build => RateSearch.NoLimit(build.Name))
             .Concat(Both.SelectMany(build => build.Void));
 
     public string Body()

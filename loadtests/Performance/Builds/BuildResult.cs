@@ -28,8 +28,9 @@ public sealed record BuildResult(string Name, List<Work> Together, List<LoadTurn
     /// <param name="visits">Those that were due in these turns.</param>
     public bool HasKeptUp(int visits) => Together.Sum(turn => turn.Visits) + UsuallyUnfinished >= MinFinished * visits;
 
-    public static Verdict NoneLost(IEnumerable<BuildResult> results) =>
-        new("acknowledged posts that are missing", 0, results.Sum(result => result.Lost));
+    public static Verdict NoneLost(IEnumerable<BuildResult> results) => NoneLost(results.Sum(result => result.Lost));
+
+    public static Verdict NoneLost(int lost) => new("acknowledged posts that are missing", 0, lost);
 
     /// <summary>The medians and ranges of the alternating turns.</summary>
     public static string Table(IReadOnlyList<BuildResult> results)

@@ -16,14 +16,14 @@ public sealed record DayNumbers(int Posts, int People, List<LoadTurn> Checkout, 
             Release.Count > 0 ? new($"highest rate ÷ that of {Release[0].Board}", TargetRatio, Ratio) { AtLeast = true }
             : Checkout.Count > 1 ? new("turns that hold", 1, Checkout.Count(turn => turn.Holds)) { AtLeast = true }
             : new("turns that do not hold", 0, Checkout.Count(turn => !turn.Holds)),
-            new("acknowledged posts that are missing", 0, Lost),
+            BuildResult.NoneLost(Lost),
         ];
 
     /// <summary>If this checkout has reached the target, its limit may be higher still.</summary>
     public IEnumerable<string> Void() =>
         new[] { Release, Ratio < TargetRatio ? Checkout : [] }
             .Where(turns => turns.Count > 0 && !RateSearch.HasLimit(turns))
-            .Select(turns => $"{turns[0].Board} has held no rate, or was not overloaded just above its highest one")
+            .Select(turns => RateSearch.NoLimit(turns[0].Board))
             .Concat(Checkout.Count > 1 && !Checkout.Exists(turn => turn.Holds || turn.IsOverloaded) ? ["no turn was valid"] : []);
 
     public string Body() =>

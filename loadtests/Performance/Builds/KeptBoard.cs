@@ -83,8 +83,9 @@ internal sealed partial record KeptBoard(string Folder, Engine Engine, BoardSize
 
     /// <summary>Reads a scenario with the CSV files of this board, and with no more people than it has members.</summary>
     /// <param name="people">Replaces their number in the text.</param>
+    /// <param name="run">Each run on a node gets the topics in another order, so that it does not begin with cached ones.</param>
     /// <exception cref="MeasurementException">The scenario has a mistake.</exception>
-    public ScenarioFile Read(string text, int? people, Build build)
+    public ScenarioFile Read(string text, int? people, Build build, int run = 0)
     {
         text = People().Replace(text, count => $"{Math.Min(people ?? int.Parse(count.Value), Members)}");
         var folder = Directory.CreateTempSubdirectory("connect-scenario-").FullName;
@@ -93,6 +94,9 @@ internal sealed partial record KeptBoard(string Folder, Engine Engine, BoardSize
         {
             foreach (var data in Directory.GetFiles(Folder, "*.csv"))
                 File.Copy(data, Path.Combine(folder, Path.GetFileName(data)));
+            var topics = File.ReadAllLines(Path.Combine(folder, "topics.csv"));
+            new Random(run).Shuffle(topics.AsSpan(1));
+            File.WriteAllLines(Path.Combine(folder, "topics.csv"), topics);
             File.WriteAllText(file, build.PagesReportReading ? text : ReportOfReading().Replace(text, ""));
             return ScenarioFile.Read(file);
         }

@@ -27,4 +27,6 @@ public static class RateSearch
         Best(turns) is { } best && turns.Exists(turn => turn.IsOverloaded && turn.Rate / best.Rate is > 0.99 and <= 1.2);
 
     public static LoadTurn? Best(List<LoadTurn> turns) => turns.Where(turn => turn.Holds).MaxBy(turn => turn.Rate);
+
+    public static string NoLimit(string build) => $"{build} has held no rate, or was not overloaded just above its highest one";
 }

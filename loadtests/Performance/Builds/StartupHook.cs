@@ -23,14 +23,21 @@ internal static class StartupHook
             new Thread(() => Work(n / 100.0)) { IsBackground = true, Name = "planted work" }.Start();
     }
 
+    /// <summary>After each pause, it adds the share of what the other threads have used since the previous one.</summary>
     private static void Work(double share)
     {
+        var (others, own) = (OfOthers(), ProcessorClock.OfThisThread());
         while (true)
         {
             Thread.Sleep(Pause);
-            var ofOthers = ProcessorClock.Of(Environment.ProcessId) - ProcessorClock.OfThisThread();
-            while (ProcessorClock.OfThisThread() < share * ofOthers)
+            var now = OfOthers();
+            var due = own + (share * (now - others));
+            while ((own = ProcessorClock.OfThisThread()) < due)
                 Thread.SpinWait(1000);
+            // A pause costs time too. If that was more than the share, the next share is smaller.
+            (others, own) = (now, Math.Max(due, own - Pause.TotalMilliseconds));
         }
+
+        static double OfOthers() => ProcessorClock.Of(Environment.ProcessId)!.Value - ProcessorClock.OfThisThread();
     }
 }
