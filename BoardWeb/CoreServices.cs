@@ -36,7 +36,7 @@ internal static class CoreServices
     {
         foreach (var table in CoreTables.All)
             services.AddSingleton(table);
-        services.AddSingleton<Versions>().AddSingleton<ChangeFeed>().AddSingleton<LatestRows>();
+        services.AddSingleton(PageLag.Usual).AddSingleton<Versions>().AddSingleton<ChangeFeed>().AddSingleton<LatestRows>();
         services.AddSingleton<FeedPace>().AddHostedService(p => p.GetRequiredService<FeedPace>());
         BoardSettingsReader.Add(services);
         ChannelModerators.Add(services);

@@ -228,7 +228,7 @@ public sealed class ChangeFeedTests
     [Theory]
     [InlineData("MariaDB")]
     [InlineData("MySQL", Traits = ["Run", "all"])]
-    public async Task A_quick_read_hands_on_no_post_without_the_earlier_rows_of_its_origin_in_quiet_tables(string engine)
+    public async Task A_quick_read_hands_on_no_post_without_the_earlier_rows_of_its_origin(string engine)
     {
         await using var stage = await SendingStage.StartAsync(engine);
         foreach (var (origin, heartbeat, seconds) in new[] { (71, -900, -800), (72, 0, -700), (73, 0, 0) })
@@ -246,7 +246,7 @@ public sealed class ChangeFeedTests
             );
             await cursor.ReadAsync(rows => Task.Run(() => read.AddRange(rows.Select(r => r.Id))), quick: true, default);
             Assert.Equal(new[] { report, post }, read);
-            await BeatAsync(stage, origin, 0); // settles its rows, or the table would not be quiet in the next round
+            await BeatAsync(stage, origin, 0); // settles its rows for the next round
         }
     }
 

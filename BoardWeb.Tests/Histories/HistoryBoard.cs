@@ -46,6 +46,7 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
             services: services =>
             {
                 services.PostConfigure<RateLimiterOptions>(o => o.GlobalLimiter = null);
+                services.AddSingleton(PageLag.Usual);
                 services.AddSingleton<Func<HttpContext, LimitedClient?>>((HttpContext _) => null);
                 services.AddLogging(log => log.AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Warning));
                 // They would write between the two answers of a comparison.

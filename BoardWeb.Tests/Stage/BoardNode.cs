@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Previews;
 using Connect.BoardWeb.Features.Views;
 using Connect.BoardWeb.Integrations.Callbacks;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web;
 using Connect.BoardWeb.Web.Overload;
 using Connect.Node;
@@ -106,6 +107,8 @@ public sealed class BoardNode : IAsyncDisposable
             // The same for visits and views, whose rows would arrive between any two lines of a test.
             s.AddSingleton(new VisitDelay(Timeout.InfiniteTimeSpan));
             s.AddSingleton(new ViewPace(TimeSpan.FromDays(1), int.MaxValue));
+            // Tests write rows with SQL or through another board, and look at the next page.
+            s.AddSingleton(new PageLag(TimeSpan.Zero)).AddSingleton(new MarkDelay(TimeSpan.FromMilliseconds(100)));
             // No board asks a real site for a preview.
             s.AddSingleton(new PreviewNetwork((_, _) => throw new IOException(), (_, _, _) => throw new IOException()));
             s.AddSingleton<IWriteGate>(p => ActivatorUtilities.CreateInstance<PatientGate>(p, daemon));

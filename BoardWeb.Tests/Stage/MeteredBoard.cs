@@ -43,7 +43,7 @@ internal sealed class MeteredBoard : IAsyncDisposable
         Activity.Current = null;
         // The writer and the queue of read marks inherit the trace. Pages get one connection, because each prepares its own statements.
         await board.TracedAsync(async () =>
-            board.Node = await BoardNode.StartAsync(server, "n1", s => s.Database.MaxConnections = 5, services: LetServicesEnd)
+            board.Node = await BoardNode.StartAsync(server, "n1", s => s.Database.MaxConnections = 5, services: WithoutLoops)
         );
         await board.Node.ReadyAsync();
         // If the daemon's first answer comes after the feed has started, the board is ready while it still has to read its topics again.
@@ -122,9 +122,10 @@ internal sealed class MeteredBoard : IAsyncDisposable
         _sql.Dispose();
     }
 
-    /// <summary>The host takes a service that ends for a failure.</summary>
-    private static void LetServicesEnd(IServiceCollection services) =>
+    /// <summary>The host takes a service that ends for a failure. Pages find the feed current, as with a running pace.</summary>
+    private static void WithoutLoops(IServiceCollection services) =>
         services
+            .AddSingleton(new PageLag(TimeSpan.MaxValue))
             .Configure<HostOptions>(host => host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore)
             .AddLogging(log => log.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None));
 

@@ -95,6 +95,7 @@ internal static class NotificationEndpoints
         services.AddSingleton<ParticipantHistory>().AddSingleton<Inbox>().AddSingleton<ModeratorMessages>();
         services.AddSingleton(Participants.Invitation).AddSingleton<MovedReaders>().AddSingleton<MovedReplies>();
         services.AddWithJobs<HeaderWatch>();
+        services.AddSingleton(new MarkDelay(TimeSpan.FromSeconds(1)));
         services.AddSingleton<ReadMarks>().AddHostedService(p => p.GetRequiredService<ReadMarks>());
     }
 

@@ -53,6 +53,7 @@ public sealed class AwaitedRows(
     {
         if (await IsAwaitedAsync(table, id, context))
             await WaitAsync(table, id, context);
+        RequestArrival.NeedsAllRows(context); // the row can be later than the last step of the feed
         await next(context);
     }
 

@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Publishing;
 /// Takes the readers of moved posts along: followers follow the new place, and what they have read stays read. No index finds the readers
 /// of a topic, because each page view would have to write it. So this goes through all accounts.
 /// </summary>
-public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes)
+public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, ReadMarks waiting)
 {
     /// <summary>The number of accounts in one query. They need up to twice as many rows in one transaction.</summary>
     private const int AtOnce = 1000;
@@ -39,6 +39,7 @@ public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes)
         CancellationToken cancel
     )
     {
+        await waiting.SaveWaitingAsync();
         var move = new Move(from, existing, target, moved);
         for (var last = Guid.Empty; await database.ReadAsync(c => AccountsAfter(c, last), cancel) is [.., var end] some; last = Ids.Of(end))
         {

@@ -28,21 +28,19 @@ public sealed class LastWrite(BoardDatabase database, NodeSettings settings)
     /// <summary>Stores the position of a write in the cookie.</summary>
     public void Remember(HttpContext context, WriteResult result)
     {
-        if (result.Position.Length == 0)
-            return;
-        context.Response.Cookies.Append(
-            Cookie,
-            $"{settings.Name}|{result.Position}",
-            new()
-            {
-                HttpOnly = true,
-                SameSite = SameSiteMode.Lax,
-                Secure = context.Request.IsHttps,
-                MaxAge = CookieLifetime,
-                IsEssential = true,
-            }
-        );
+        if (result.Position.Length > 0)
+            context.Response.Cookies.Append(Cookie, $"{settings.Name}|{result.Position}", OptionsFor(context, CookieLifetime));
     }
+
+    internal static CookieOptions OptionsFor(HttpContext context, TimeSpan lifetime) =>
+        new()
+        {
+            HttpOnly = true,
+            SameSite = SameSiteMode.Lax,
+            Secure = context.Request.IsHttps,
+            MaxAge = lifetime,
+            IsEssential = true,
+        };
 
     /// <summary>The position of the user's last write if another node has just taken it; else null.</summary>
     public string? PositionElsewhere(HttpContext context) =>

@@ -1,34 +1,71 @@
 using Connect.BoardWeb.Data.Changes;
+using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Web;
 
 /// <summary>
-/// A page must show the rows that the server had when its request arrived. A request that waits for its turn (<see cref="ClientShares"/>)
-/// can therefore use a step of the feed that another request began meanwhile.
+/// Chooses the step of the feed for a page. Mostly that is the last one (<see cref="ChangeFeed.LateStep"/>). Otherwise the page must show
+/// the rows that the server had when its request arrived. A request that waits for its turn (<see cref="ClientShares"/>) can therefore
+/// use a step that another request began meanwhile.
 /// </summary>
 public static class RequestArrival
 {
-    private static readonly object Key = new();
+    /// <summary>Names the node to which the browser has just sent something. Unlike <see cref="LastWrite"/>, it makes no page wait for
+    /// replication, so it serves all writes, also drafts.</summary>
+    public const string Cookie = "connect-wrote";
+
+    /// <summary>Well over <see cref="PageLag"/>, because browsers count whole seconds.</summary>
+    private static readonly TimeSpan CookieLifetime = TimeSpan.FromSeconds(2);
+
+    private static readonly object Step = new(),
+        Exact = new();
 
     /// <summary>Must run after authentication, and after waits for rows.</summary>
     public static void Use(WebApplication app)
     {
         var feed = new Lazy<ChangeFeed>(app.Services.GetRequiredService<ChangeFeed>);
+        var node = app.Services.GetRequiredService<NodeSettings>().Name;
         app.Use(
             (HttpContext context, RequestDelegate next) =>
             {
                 if (HttpMethods.IsGet(context.Request.Method))
-                    context.Items[Key] = feed.Value.NextStep;
+                    context.Items[Step] = feed.Value.NextStep;
+                else if (feed.Value.Lag > TimeSpan.Zero && IsWriteOfBrowser(context))
+                    NoteWrite(context, feed.Value, node);
+                if (context.Request.Cookies[Cookie] is { } wroteOn && wroteOn != node)
+                    NeedsAllRows(context);
                 return next(context);
             }
         );
     }
 
-    /// <summary><see cref="ChangeFeed.NextStep"/> when the request arrived; null for forms.</summary>
+    /// <summary>The page of this request must not be late.</summary>
+    public static void NeedsAllRows(HttpContext context) => context.Items[Exact] = Exact;
+
+    /// <summary>For <see cref="ChangeFeed.BeginPage"/>.</summary>
     public static long? StepOf(HttpContext context, ChangeFeed feed)
     {
+        if (!context.Items.ContainsKey(Exact) && feed.LateStep is { } late)
+            return late;
         // The page of a guest also goes to guests who have arrived since. They must see what was written through this node.
         var isEnough = context.User.Identity is { IsAuthenticated: true } || (feed.IsRecent && feed.HasOwnRows);
-        return isEnough && context.Items.TryGetValue(Key, out var step) ? (long?)step : null;
+        return isEnough && context.Items.TryGetValue(Step, out var step) ? (long?)step : null;
+    }
+
+    /// <summary>Read marks may reach other nodes late.</summary>
+    private static bool IsWriteOfBrowser(HttpContext context) =>
+        context.Request is { Method: not "HEAD", Headers: { Cookie.Count: > 0, Authorization.Count: 0 } }
+        && context.Request.Path != "/write/read";
+
+    /// <summary>A commit during the request can be that of somebody else. Then a page only asks for rows without need.</summary>
+    private static void NoteWrite(HttpContext context, ChangeFeed feed, string node)
+    {
+        var before = feed.Own.Now;
+        context.Response.OnStarting(() =>
+        {
+            if (feed.Own.Now != before)
+                context.Response.Cookies.Append(Cookie, node, LastWrite.OptionsFor(context, CookieLifetime));
+            return Task.CompletedTask;
+        });
     }
 }

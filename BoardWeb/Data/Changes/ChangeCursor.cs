@@ -47,16 +47,8 @@ public sealed class ChangeCursor(
 
     private Dictionary<Table, Watermarks> _seen = [];
 
-    /// <summary>Null unless the last read has handed on all its rows.</summary>
-    private QuietTables? _quiet;
-
-    private DateTimeOffset _lateHeartbeatAt;
-
     /// <summary>Rows were skipped, and <see cref="Reset"/> has not succeeded since.</summary>
     private bool _owesReset;
-
-    /// <summary>True for a table that is known to have new rows. It is never left out.</summary>
-    public Func<Table, bool> HasNewRows { get; init; } = _ => false;
 
     /// <summary>Makes the consumer read its state again. When a clock that was a month behind is corrected, new rows can lie among all
     /// rows of that month. With this, the cursor skips them. Without it, it hands them on again.</summary>
@@ -83,7 +75,6 @@ public sealed class ChangeCursor(
     public async Task SeekAsync(bool onlyBack, CancellationToken cancel)
     {
         var now = time.GetUtcNow();
-        _quiet = null;
         foreach (var table in _settled.Keys.Where(queries.Has).ToList())
         {
             var (newest, passed) = await database.ReadAsync(c => Ends(c, table, now), cancel);
@@ -111,9 +102,7 @@ public sealed class ChangeCursor(
         {
             var now = time.GetUtcNow();
             var gaps = OriginsWithGaps().ToDictionary(origin => origin, origin => BeforeJump(origin, now));
-            var news = await BeyondAsync(after, quick, now, cancel);
-            if (news.Heartbeats.Any(h => QuietTables.IsLate(h.Value, _clocks.HeartbeatOf(h.Key), now)))
-                _lateHeartbeatAt = now;
+            var news = await queries.BeyondAsync(after, (table, origin) => GapOf(table, origin, now), RowsAtOnce, cancel);
             _clocks.Note(news.Heartbeats, news.Restarts);
             // New rows can lie in a gap that was left out, if the present of its origin has jumped.
             var jumps = gaps.Where(gap => _clocks.PresentOf(gap.Key, now) > gap.Value + Uuid7.MaxDrift).ToList();
@@ -149,25 +138,10 @@ public sealed class ChangeCursor(
                 }
             }
             Publish(now);
-            _quiet = hasMore ? null : new(news.Heartbeats, news.Restarts.Count);
             if (hasMore && stops())
                 return false;
         }
         return true;
-    }
-
-    private async Task<NewRows> BeyondAsync(Dictionary<Table, Watermarks> after, bool quick, DateTimeOffset now, CancellationToken cancel)
-    {
-        var rule = quick && (now - _lateHeartbeatAt).Duration() > QuietTables.AfterLateHeartbeat ? _quiet : null;
-        _quiet = null;
-        // Rows that are ahead of the clock are above the watermarks.
-        var withRecent = _recent.Where(recent => recent.Value.Count > 0).Select(recent => recent.Key.Table);
-        var quiet = rule?.Among(after, now).Except(withRecent).Where(table => !HasNewRows(table)).ToList() ?? [];
-        var news = await WithoutAsync(quiet);
-        return quiet.Count == 0 || rule!.Allow(news, now) ? news : await WithoutAsync([]);
-
-        Task<NewRows> WithoutAsync(List<Table> left) =>
-            queries.BeyondAsync(after, left, (table, origin) => GapOf(table, origin, now), RowsAtOnce, cancel);
     }
 
     /// <summary>Moves the watermarks over the parts of gaps that lie in the past now, where these have many rows.</summary>

@@ -7,6 +7,12 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Changes;
 
+/// <summary>How late pages may show the rows of other nodes.</summary>
+public sealed record PageLag(TimeSpan Value)
+{
+    public static readonly PageLag Usual = new(TimeSpan.FromMilliseconds(250));
+}
+
 /// <summary>
 /// Finds the new rows of all followed tables, hands them to the projections, and counts them in <see cref="Versions"/> for the caches
 /// (docs/change-feed.md). One step runs at a time, and callers share it. Methods that wait for a step throw <see
@@ -40,27 +46,33 @@ public sealed class ChangeFeed : IDisposable
     private volatile TaskCompletionSource _changed = NewSignal();
     private long _begun;
 
+    /// <summary>The last <see cref="LookAsync"/> whose rows were read.</summary>
+    private volatile Look _look = new(0, null);
+
+    /// <summary>The first step after a look that has found new rows. It need not ask for them again.</summary>
+    private long _withNews;
+
     public ChangeFeed(
         BoardDatabase database,
         Versions versions,
         IEnumerable<Table> tables,
         IServiceProvider services,
+        PageLag lag,
         TimeProvider time,
         ILogger<ChangeFeed> log
     )
     {
         (_database, Versions, _tables, _log, _queries) = (database, versions, [.. tables], log, new(database));
-        _time = time;
+        (_time, Lag) = (time, lag.Value);
         Followed = [.. _tables.Where(t => t.Followed is not null)];
-        _cursor = new(database, _queries, Followed, Watermarks.None, time)
-        {
-            HasNewRows = table => Own.Of(table) > _last.Own,
-            Reset = () => ResetAsync(CancellationToken.None),
-        };
+        _cursor = new(database, _queries, Followed, Watermarks.None, time) { Reset = () => ResetAsync(CancellationToken.None) };
         _projections = new(services.GetServices<IProjection>); // they need the feed
     }
 
     public IReadOnlyList<Table> Followed { get; }
+
+    /// <inheritdoc cref="PageLag"/>
+    public TimeSpan Lag { get; }
 
     /// <summary>When rows last changed. Commits of this node count at once, and again when the projections have them.</summary>
     public Versions Versions { get; }
@@ -101,6 +113,18 @@ public sealed class ChangeFeed : IDisposable
     /// <summary>The first step that reads everything that the server has now. One that has begun may have missed rows.</summary>
     public long NextStep => Interlocked.Read(ref _begun) + 1;
 
+    /// <summary>The last step, if it has all commits of this node, and the rows of the others up to <see cref="Lag"/> ago; else
+    /// null.</summary>
+    public long? LateStep
+    {
+        get
+        {
+            var (looked, last) = (_look.Began, _last);
+            var isLate = Stopwatch.GetElapsedTime(Math.Max(looked, last.Began)) >= Lag;
+            return isLate || last.Own < Own.Now || !IsRecent || _database.Rows != Rows ? null : last.Number;
+        }
+    }
+
     /// <summary>False if the server has not run the schema step of this table yet, as during an upgrade.</summary>
     public bool Has(Table table) => _queries.Has(table) || !_queries.Has(CoreTables.Post);
 
@@ -115,7 +139,7 @@ public sealed class ChangeFeed : IDisposable
 
     /// <summary>Begins a page that only reads. In the calling method and those that it calls, <see cref="CurrentAsync"/> refers to this
     /// moment. So a page needs one step, not one for each of its lists.</summary>
-    /// <param name="step"><see cref="NextStep"/> at an earlier moment of the request; null for this moment.</param>
+    /// <param name="step"><see cref="LateStep"/>, or <see cref="NextStep"/> at an earlier moment; null for this moment.</param>
     public void BeginPage(long? step = null) => _ofPage.Value = step ?? NextStep;
 
     /// <summary>As <see cref="StepAsync"/>, but shared and cheap.</summary>
@@ -184,6 +208,24 @@ public sealed class ChangeFeed : IDisposable
         _started.SetResult();
     }
 
+    /// <summary>Asks how far the server has replicated, which costs far less than a step, and takes a step only for new rows. A row that
+    /// somebody else writes directly to this server can be missed until the next step. One call at a time.</summary>
+    /// <param name="full">Takes a full step in any case.</param>
+    internal async Task LookAsync(bool full, CancellationToken cancel)
+    {
+        _database.GoFirst();
+        var look = new Look(Stopwatch.GetTimestamp(), await _queries.LogPositionAsync(cancel));
+        if (full)
+            await StepAsync(cancel);
+        else if (look.Position != _look.Position || !HasOwnRows || _database.Rows != Rows)
+        {
+            var step = NextStep;
+            Volatile.Write(ref _withNews, step);
+            await ReachAsync(step, cancel);
+        }
+        _look = look;
+    }
+
     internal void AddOwn(IEnumerable<NewRow> rows)
     {
         foreach (var projection in Started.IsCompleted ? _projections.Value : [])
@@ -227,9 +269,10 @@ public sealed class ChangeFeed : IDisposable
         var step = new Step(Interlocked.Increment(ref _begun), Stopwatch.GetTimestamp(), Own.Now, _last.Position);
         _running = step;
         quick &= rows == Rows;
+        var reads = !quick || step.Own != _last.Own || step.Number == Volatile.Read(ref _withNews);
         if (!quick)
             await _queries.ReadSchemaAsync(_tables, cancel);
-        else if (step.Own == _last.Own) // otherwise there are new rows anyway
+        else if (!reads)
             step = step with { Position = await _queries.PositionAsync(Followed, _time.GetUtcNow(), cancel) };
         if (rows != Rows)
         {
@@ -237,7 +280,7 @@ public sealed class ChangeFeed : IDisposable
             await ResetAsync(cancel);
             Rows = rows;
         }
-        if (!quick || step.Position != _last.Position || step.Own != _last.Own)
+        if (reads || step.Position != _last.Position)
             await _cursor.ReadAsync(changes => ApplyAsync([.. changes.Select(AsMeant)], cancel), quick, cancel);
         (_last, SteppedAt) = (step, quick ? SteppedAt : Versions.Now);
         if (!quick || Versions.Now != before)
@@ -284,4 +327,6 @@ public sealed class ChangeFeed : IDisposable
 
     /// <summary>A step, with what was known before it read rows.</summary>
     private sealed record Step(long Number, long Began, long Own, string? Position);
+
+    private sealed record Look(long Began, string? Position);
 }

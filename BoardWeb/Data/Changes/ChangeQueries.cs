@@ -11,13 +11,11 @@ namespace Connect.BoardWeb.Data.Changes;
 /// <param name="Rows">By origin and id.</param>
 /// <param name="Heartbeats">The time of the last one of each origin.</param>
 /// <param name="Restarts">All notes of <see cref="IdNotes.Restart"/>.</param>
-/// <param name="QuietEnd">The highest id in the tables that were left out.</param>
 public sealed record NewRows(
     List<RowChange> Rows,
     bool HasMore,
     Dictionary<long, DateTimeOffset> Heartbeats,
-    List<(long Origin, Guid At)> Restarts,
-    Guid QuietEnd
+    List<(long Origin, Guid At)> Restarts
 );
 
 /// <summary>The statements that find new rows. Each is one statement for all tables, so it sees whole transactions.</summary>
@@ -41,6 +39,8 @@ public sealed class ChangeQueries(BoardDatabase database)
     /// <summary>The tables of the server, and whether each has its index by origin.</summary>
     private volatile Dictionary<string, bool> _tables = [];
 
+    private string LogPosition => database.Engine == Engine.MariaDB ? "@@gtid_slave_pos, @@gtid_binlog_pos" : "@@global.gtid_executed";
+
     /// <inheritdoc cref="ChangeFeed.Has"/>
     public bool Has(Table table) => _tables.ContainsKey(table.Name);
 
@@ -57,9 +57,13 @@ public sealed class ChangeQueries(BoardDatabase database)
         _tables = found.UnionBy(_tables, t => t.Key).ToDictionary();
     }
 
+    /// <summary>A text that changes when transactions are replicated. It reads no table.</summary>
+    public Task<string> LogPositionAsync(CancellationToken cancel) =>
+        database.ReadAsync(c => c.QueryOnce<string>($"SELECT CONCAT_WS(' ', {LogPosition})")[0], cancel);
+
     /// <summary>A text that changes when rows arrive. It costs about a sixth of <see cref="BeyondAsync"/> for all tables.</summary>
-    /// <remarks>The position alone is not enough: for a transaction of its own, MariaDB changes it before the rows are visible, and a
-    /// repair does not change it.</remarks>
+    /// <remarks><see cref="LogPositionAsync"/> is not enough: for a transaction of its own, MariaDB changes it before the rows are
+    /// visible, and a repair does not change it.</remarks>
     public Task<string?> PositionAsync(IReadOnlyList<Table> tables, DateTimeOffset now, CancellationToken cancel)
     {
         var rounded = DateTimeOffset.FromUnixTimeSeconds(now.ToUnixTimeSeconds() / PreparedFor * PreparedFor);
@@ -88,24 +92,20 @@ public sealed class ChangeQueries(BoardDatabase database)
     }
 
     /// <summary>The first rows after the watermarks of each table.</summary>
-    /// <param name="quiet">The tables that are left out.</param>
     /// <param name="gapOf">The ids of a table and origin that are left out: above the first, up to the second.</param>
     /// <param name="limit">The maximum number of rows of each table.</param>
     public async Task<NewRows> BeyondAsync(
         IReadOnlyDictionary<Table, Watermarks> after,
-        IReadOnlyCollection<Table> quiet,
         Func<Table, long, (Guid From, Guid To)?> gapOf,
         int limit,
         CancellationToken cancel
     )
     {
-        var tables = after.Keys.Except(quiet).Where(Has).ToList();
+        var tables = after.Keys.Where(Has).ToList();
         var parts = tables.Select((table, i) => $"(SELECT {i}, {Beyond(table, after[table], gapOf)} LIMIT {limit})").ToList();
         if (Has(CoreTables.Heartbeat))
             parts.Add($"(SELECT -1, node, {IdAt("written_at", "''")}, {Columns([])} FROM heartbeat)");
         parts.Add($"(SELECT -2, node, up_to, {Columns([])} FROM read_mark WHERE account_id = {Notes} AND subject_id = {Notes})");
-        if (string.Concat(quiet.Where(Has).Select(t => $", COALESCE({End(t, ValidId.Last)}, x'')")) is [_, ..] quietEnds)
-            parts.Add($"(SELECT -3, 0, GREATEST(x'{ValidId.First:N}'{quietEnds}), {Columns([])})");
         var sql = string.Join(" UNION ALL ", parts);
         List<(int Table, long Node, byte[] Id, byte[]? A, byte[]? B, byte[]? C)> rows;
         try
@@ -116,7 +116,7 @@ public sealed class ChangeQueries(BoardDatabase database)
         {
             // An index that was dropped by hand only makes steps slower.
             _tables = _tables.ToDictionary(t => t.Key, _ => false);
-            return await BeyondAsync(after, quiet, gapOf, limit, cancel);
+            return await BeyondAsync(after, gapOf, limit, cancel);
         }
         var changes = rows.Where(r => r.Table >= 0)
             .Select(r => new RowChange(tables[r.Table], r.Node, Ids.Of(r.Id), [r.A ?? [], r.B ?? [], r.C ?? []]))
@@ -127,8 +127,7 @@ public sealed class ChangeQueries(BoardDatabase database)
         ends.ForEach(end => changes.RemoveAll(c => Compare(c, end) > 0));
         var heartbeats = rows.Where(r => r.Table == -1).ToDictionary(r => r.Node, r => Uuid7.TimeOf(Ids.Of(r.Id)));
         var restarts = rows.Where(r => r.Table == -2).Select(r => (r.Node, Ids.Of(r.Id))).ToList();
-        var quietEnd = rows.Where(r => r.Table == -3).Select(r => Ids.Of(r.Id)).FirstOrDefault();
-        return new(changes, ends.Count > 0, heartbeats, restarts, quietEnd);
+        return new(changes, ends.Count > 0, heartbeats, restarts);
     }
 
     /// <summary>Parsing takes about half of the time. The driver would keep each text that it prepares, so the statement has a name, and
@@ -154,9 +153,8 @@ public sealed class ChangeQueries(BoardDatabase database)
 
         string Sql()
         {
-            var position = database.Engine == Engine.MariaDB ? "@@gtid_slave_pos, @@gtid_binlog_pos" : "@@global.gtid_executed";
             var ends = string.Concat(wanted.Tables.Where(Has).Select(t => $", {End(t, wanted.Horizon)}"));
-            return $"SELECT HEX(CONCAT_WS(_binary ' ', {position}{ends}))";
+            return $"SELECT HEX(CONCAT_WS(_binary ' ', {LogPosition}{ends}))";
         }
     }
 

@@ -8,12 +8,13 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Changes;
 
-/// <summary>Starts the <see cref="ChangeFeed"/> and steps it: once a second, and more often while live streams wait for rows.</summary>
+/// <summary>Starts the <see cref="ChangeFeed"/> and steps it once a second. While live streams wait, it looks for rows in
+/// between. Pages then find the feed current enough (<see cref="PageLag"/>), and ask nothing themselves.</summary>
 public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServiceProvider services, ILogger<FeedPace> log) : BackgroundService
 {
-    /// <summary>The time between two steps: without streams; with streams; with streams while rows are arriving.</summary>
+    /// <summary>The time between two looks: without streams; with streams; with streams while rows are arriving.</summary>
     public static readonly TimeSpan Regular = TimeSpan.FromSeconds(1),
-        Waiting = TimeSpan.FromMilliseconds(250),
+        Waiting = TimeSpan.FromMilliseconds(200),
         Busy = TimeSpan.FromMilliseconds(25);
 
     /// <summary>How long further rows are expected after one has arrived.</summary>
@@ -58,18 +59,13 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServicePr
         if (database.Rows is { Name: null } unknown)
             await unknown.WaitAsync(Regular, stoppingToken);
         var (sinceFull, sinceChange, version) = (Stopwatch.StartNew(), Stopwatch.StartNew(), 0L);
-        for (var pause = Regular; !stoppingToken.IsCancellationRequested; )
+        for (var (pause, succeeded) = (Regular, false); !stoppingToken.IsCancellationRequested; )
         {
-            var full = pause != Busy || sinceFull.Elapsed >= Regular;
-            // The step that a page has just taken serves the streams too.
-            if (!full && feed.Age is var age && age < Busy / 2 && feed.HasOwnRows)
-            {
-                await _wake.WaitAsync(Busy - age, TimeProvider.System, stoppingToken);
-                continue;
-            }
+            // Ticks are not exact, and a full step must not slip to the next one.
+            var full = pause == Regular || !succeeded || sinceFull.Elapsed >= Regular - (pause / 2);
             if (full)
                 sinceFull.Restart();
-            var succeeded = await StepAsync(full, stoppingToken);
+            succeeded = await StepAsync(full, stoppingToken);
             if (version != (version = feed.Versions.Now))
                 sinceChange.Restart();
             var quick = succeeded && sinceChange.Elapsed < BusyFor ? Busy : Waiting;
@@ -89,7 +85,7 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServicePr
                 await feed.StartAsync(cancel);
             }
             else
-                await (full ? feed.StepAsync(cancel) : feed.LatestAsync(cancel));
+                await (full && _streams == 0 ? feed.StepAsync(cancel) : feed.LookAsync(full, cancel));
             _error = null;
             return true;
         }

@@ -3,6 +3,7 @@ using System.Text;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Code;
@@ -74,11 +75,18 @@ internal static class WritingEndpoints
     }
 
     /// <summary>The user's screen has shown a topic up to this post.</summary>
-    private static async Task<IResult> ReadAsync(HttpContext context, TopicReader topics, ReadMarks marks, CancellationToken cancel)
+    private static async Task<IResult> ReadAsync(
+        HttpContext context,
+        TopicReader topics,
+        ReadMarks marks,
+        ChangeFeed feed,
+        CancellationToken cancel
+    )
     {
         var form = await context.Request.ReadFormAsync(cancel);
         if (!Guid.TryParse(form["Topic"], out var topic) || !Guid.TryParse(form["Post"], out var post) || marks.WhyNot(post) is not null)
             return Results.StatusCode(StatusCodes.Status400BadRequest);
+        feed.BeginPage(feed.LateStep); // a topic that this step lacks is looked up on the server
         if (await topics.FindAsync(topic, context.User, cancel) is null)
             return Results.NotFound();
         marks.Add(Identity.AccountOf(context.User)!.Value, topic, post);

@@ -1,21 +1,27 @@
 using System.Data.Common;
-using System.Threading.Channels;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Metrics;
+using Connect.Node;
 using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
+/// <summary>How long the read marks of pages are collected for one write.</summary>
+public sealed record MarkDelay(TimeSpan Value);
+
 /// <summary>
 /// Stores how far users have read. Each progress is a row, and the highest <c>up_to</c> for a user and subject is valid, also after a
-/// partition. Pages only queue a read mark and do not wait until it is saved. If saving fails, the mark is dropped, and the next page view
-/// sets it again.
+/// partition. Pages do not wait until their marks are saved (<see cref="UnsavedMarks"/>). If saving fails, they are dropped, and the
+/// next page view sets them again.
 /// </summary>
 public sealed class ReadMarks(
     ReaderTopics reader,
+    AccountCache accounts,
+    MarkDelay delay,
     ChangeFeed feed,
     WriteBatcher writes,
     IWriteGate gate,
@@ -26,24 +32,23 @@ public sealed class ReadMarks(
 ) : BackgroundService
 {
     /// <summary>The maximum number of waiting marks. Further marks are dropped.</summary>
-    public const int MaxWaiting = 1024;
+    public const int MaxWaiting = 4096;
 
     /// <summary>The maximum number of rows in one write.</summary>
     private const int MaxBatch = 256;
 
-    /// <summary>The time between two writes, so that fast reading of several pages needs only one row. 100 ms.</summary>
-    private static readonly TimeSpan BatchPause = TimeSpan.FromMilliseconds(100);
+    private readonly WakeSignal _wake = new();
 
-    private readonly Channel<Mark> _queue = Channel.CreateBounded<Mark>(new BoundedChannelOptions(MaxWaiting) { SingleReader = true });
-
-    /// <summary>Queues a read mark and returns immediately.</summary>
+    /// <summary>Notes a read mark for the next batch, and returns immediately.</summary>
     /// <param name="subject">A topic, a channel, or the account itself for its notifications.</param>
     public void Add(Guid account, Guid subject, Guid upTo)
     {
         upTo = reader.MarkAt(subject, upTo);
         if (reader.HasRead(account, subject, upTo))
             return;
-        if (!_queue.Writer.TryWrite(new(account, subject, upTo)))
+        if (reader.Unsaved.TryAdd(new(account, subject, upTo)))
+            _wake.Wake();
+        else
             metrics.ReadMarksDropped.Inc();
     }
 
@@ -57,7 +62,7 @@ public sealed class ReadMarks(
 
     /// <summary>Saves a read mark that a client has sent, for each of these subjects, in one write.</summary>
     public async Task<Outcome> MarkAsync(Guid account, IReadOnlyCollection<Guid> subjects, Guid? upTo, CancellationToken cancel) =>
-        WhyNot(upTo) is { } invalid ? invalid : await MarkAsync([.. subjects.Select(s => new Mark(account, s, upTo!.Value))], cancel);
+        WhyNot(upTo) is { } invalid ? invalid : await MarkAsync([.. subjects.Select(s => new ReadMark(account, s, upTo!.Value))], cancel);
 
     /// <summary>Why a read mark of a client is not valid; null if it is. A mark in the future would hide new posts.</summary>
     public Refusal? WhyNot(Guid? upTo) =>
@@ -71,64 +76,82 @@ public sealed class ReadMarks(
             _ => null,
         };
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    /// <summary>Saves or drops all marks that <see cref="Add"/> has got so far.</summary>
+    public async Task SaveWaitingAsync()
     {
         using var acting = Actor.OfJob("read marks").Begin();
+        foreach (var marks in reader.Unsaved.All().Chunk(MaxBatch))
+        {
+            // With older knowledge, a mark is at worst saved without need.
+            feed.BeginPage(feed.LateStep);
+            var isSaved = await SaveAsync(marks, CancellationToken.None);
+            foreach (var mark in marks)
+                reader.Unsaved.Remove(mark, isSaved);
+        }
+    }
+
+    /// <summary>The web server has stopped before, and the writer stops afterwards.</summary>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken);
+        await SaveWaitingAsync().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
         try
         {
-            while (await _queue.Reader.WaitToReadAsync(stoppingToken))
+            while (true)
             {
-                await Task.Delay(BatchPause, stoppingToken);
-                var marks = new Dictionary<(Guid, Guid), Mark>();
-                while (marks.Count < MaxBatch && _queue.Reader.TryRead(out var mark))
-                {
-                    if (!marks.TryGetValue(mark.Key, out var other) || mark.UpTo.CompareTo(other.UpTo) > 0)
-                        marks[mark.Key] = mark;
-                }
-                await SaveAsync(marks.Values, stoppingToken);
+                await _wake.WaitAsync().WaitAsync(stoppingToken);
+                await Task.Delay(delay.Value, stoppingToken);
+                await SaveWaitingAsync();
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // Waiting marks are dropped. The next page view sets them again.
+            // StopAsync saves the rest.
         }
     }
 
-    private async Task SaveAsync(IReadOnlyCollection<Mark> marks, CancellationToken cancel)
+    /// <returns>False if they were dropped.</returns>
+    private async Task<bool> SaveAsync(ReadMark[] marks, CancellationToken cancel)
     {
         try
         {
             if (gate.Closed is null)
             {
-                await MarkAsync(marks, cancel);
-                return;
+                var open = new List<ReadMark>();
+                await feed.CurrentAsync(cancel);
+                // The rows of an account that was closed meanwhile may be erased already.
+                foreach (var mark in marks)
+                    if (await accounts.FindAsync(mark.Account, cancel) is not { IsClosed: true })
+                        open.Add(mark);
+                await MarkAsync(open, cancel);
+                return true;
             }
         }
         catch (Exception e) when (e is not OperationCanceledException || !cancel.IsCancellationRequested)
         {
             // No caller waits for the result. Continue with the next marks after any error.
             if (e is not (DatabaseUnavailableException or TimeoutException or DbException))
-                log.LogError(e, "{Count} read marks could not be saved.", marks.Count);
+                log.LogError(e, "{Count} read marks could not be saved.", marks.Length);
         }
-        metrics.ReadMarksDropped.Inc(marks.Count);
+        metrics.ReadMarksDropped.Inc(marks.Length);
+        return false;
     }
 
-    private async Task<WriteResult> MarkAsync(IReadOnlyCollection<Mark> marks, CancellationToken cancel) =>
+    private async Task<WriteResult> MarkAsync(IReadOnlyCollection<ReadMark> marks, CancellationToken cancel) =>
         await ForwardAsync(marks, cancel) is [_, ..] forward ? await WriteAsync(forward) : WriteResult.Unchanged;
 
     /// <summary>The marks that are higher than the saved ones.</summary>
-    private async Task<List<Mark>> ForwardAsync(IReadOnlyCollection<Mark> marks, CancellationToken cancel)
+    private async Task<List<ReadMark>> ForwardAsync(IReadOnlyCollection<ReadMark> marks, CancellationToken cancel)
     {
         await feed.CurrentAsync(cancel);
         var saved = await reader.OfAsync(marks.Select(m => m.Key), cancel);
         return [.. marks.Select(m => m with { UpTo = reader.MarkAt(m.Subject, m.UpTo) }).Where(m => m.UpTo > saved[m.Key].Mark)];
     }
 
-    private Task<WriteResult> WriteAsync(List<Mark> marks) =>
+    private Task<WriteResult> WriteAsync(List<ReadMark> marks) =>
         writes.WriteAsync(new(next => [.. marks.Select(m => new NewReadMark(next(), m.Account, m.Subject, m.UpTo))]));
-
-    private readonly record struct Mark(Guid Account, Guid Subject, Guid UpTo)
-    {
-        public (Guid, Guid) Key => (Account, Subject);
-    }
 }

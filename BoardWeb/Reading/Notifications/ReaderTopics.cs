@@ -63,6 +63,8 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
         ChecksOnce = true,
     };
 
+    internal UnsavedMarks Unsaved { get; } = new(feed.Versions);
+
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<IReadOnlyDictionary<TopicInChannel, ReaderTopic>> OfAsync(
         Guid account,
@@ -98,19 +100,18 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
         return StatesOf(account, topics, tree, await OfReaderAsync(account, subjects, cancel));
     }
 
-    /// <summary>Finds the marks and levels of at least these subjects, as of the feed's last step.</summary>
+    /// <summary>Finds the marks and levels of at least these subjects, as of the feed's last step, and with unsaved marks.</summary>
     internal async ValueTask<Func<Guid, ReaderSubject>> OfReaderAsync(Guid account, IEnumerable<Guid> subjects, CancellationToken cancel)
     {
-        // It is in the cache before the query begins, so it gets each mark that the query does not find.
-        if (!_whole.TryGet(account, out var rows))
-            _whole.Put(account, rows = new(), feed.Versions.Now);
-        if (rows.IsWhole ?? await rows.LoadAsync(() => database.ReadAsync(c => ReadWhole(c, account, rows))).WaitAsync(cancel))
-            return rows.Find;
-        var pairs = await PairsAsync(subjects.Select(subject => (account, subject)), cancel);
-        return subject => pairs[(account, subject)];
+        // In this order, a mark that is being saved is in one of the two.
+        var unsaved = Unsaved.Of(account);
+        var saved = await SavedAsync(account, subjects, cancel);
+        return unsaved is null ? saved : subject => With(saved(subject), unsaved.GetValueOrDefault(subject));
+
+        static ReaderSubject With(ReaderSubject known, Guid mark) => mark > known.Mark ? known with { Mark = mark } : known;
     }
 
-    /// <summary>The marks and levels of just these subjects, as of the feed's last step.</summary>
+    /// <summary>The saved marks and levels of just these subjects, as of the feed's last step.</summary>
     internal async Task<Dictionary<(Guid Account, Guid Subject), ReaderSubject>> OfAsync(
         IEnumerable<(Guid Account, Guid Subject)> pairs,
         CancellationToken cancel
@@ -135,6 +136,17 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
         var latest = directory.Known.ListedEntryOf(subject)?.Latest ?? Guid.AllBitsSet;
         var mark = dates.RowOf(latest) == latest ? latest : dates.Of(upTo);
         return mark <= dates.Horizon ? mark : Uuid7.LowestAt(time.GetUtcNow());
+    }
+
+    private async ValueTask<Func<Guid, ReaderSubject>> SavedAsync(Guid account, IEnumerable<Guid> subjects, CancellationToken cancel)
+    {
+        // It is in the cache before the query begins, so it gets each mark that the query does not find.
+        if (!_whole.TryGet(account, out var rows))
+            _whole.Put(account, rows = new(), feed.Versions.Now);
+        if (rows.IsWhole ?? await rows.LoadAsync(() => database.ReadAsync(c => ReadWhole(c, account, rows))).WaitAsync(cancel))
+            return rows.Find;
+        var pairs = await PairsAsync(subjects.Select(subject => (account, subject)), cancel);
+        return subject => pairs[(account, subject)];
     }
 
     private void AddMark(Guid account, Guid subject, Guid upTo)
