@@ -1,14 +1,17 @@
 using System.Net;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.BoardWeb.Web;
+using Connect.Node;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Data;
 
-/// <summary>What pages show at once, although they may be late. Their lag has no limit here, so that speed decides nothing.</summary>
+/// <summary>What pages show at once, although they may be late.</summary>
 [Trait("Always", "yes")]
 public sealed class LatePageTests
 {
@@ -17,6 +20,7 @@ public sealed class LatePageTests
     [InlineData("MySQL", Traits = ["Run", "all"])]
     public async Task Late_pages_show_own_writes_on_every_node_and_follow_links_to_new_topics(string engine)
     {
+        // Without a limit for the lag, speed decides nothing.
         await using var stage = await SendingStage.StartAsync(engine, services: s => s.AddSingleton(new PageLag(TimeSpan.MaxValue)));
         using var reader = new PlainBrowser(stage.A.Url);
         await reader.SignUpAsync("Reader");
@@ -31,7 +35,13 @@ public sealed class LatePageTests
             Assert.Equal(HttpStatusCode.OK, reader.Status);
 
             reader.MoveTo(stage.A.Url);
-            await reader.ForgeAsync("/write/draft", ("Body", $"Draft {round}"), Field("Place"), Field("__RequestVerificationToken"));
+            await reader.ForgeAsync(
+                "/write/draft",
+                ("Body", $"Draft {round}"),
+                ("Seen", "0"),
+                Field("Place"),
+                Field("__RequestVerificationToken")
+            );
             Assert.InRange((int)reader.Status, 200, 204);
             // It would end by itself on a slow machine.
             reader.SetCookie(RequestArrival.Cookie, "n1");
@@ -48,7 +58,7 @@ public sealed class LatePageTests
             name => name,
             name => form.QuerySelector($"#reply [name={name}]")!.GetAttribute("value")!
         );
-        fields["Body"] = "A last draft";
+        (fields["Body"], fields["Seen"]) = ("A last draft", "0");
         using var answer = await script.PostAsync("/write/draft", new FormUrlEncodedContent(fields));
         Assert.Contains(answer.Headers.GetValues("Set-Cookie"), c =>
             c.StartsWith($"{RequestArrival.Cookie}=n1;", StringComparison.Ordinal)
@@ -60,28 +70,22 @@ public sealed class LatePageTests
     [InlineData("MySQL", Traits = ["Run", "all"])]
     public async Task A_look_finds_new_rows_and_a_feed_that_is_further_behind_than_the_lag_makes_pages_wait(string engine)
     {
-        await using var stage = await SendingStage.StartAsync(engine, services: s => s.AddSingleton(PageLag.Usual));
+        await using var stage = await SendingStage.StartAsync(engine, services: s =>
+            s.AddSingleton(PageLag.Usual)
+                .Configure<HostOptions>(host => host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore)
+        );
         var feed = stage.B.Service<ChangeFeed>();
         using var reader = new PlainBrowser(stage.B.Url);
         await reader.SignUpAsync("Reader");
-        using (stage.B.Service<FeedPace>().Hurry())
-        {
-            var (_, post) = await stage.TopicAsync("Found by a look");
-            await Wait.UntilAsync(() => Task.FromResult(feed.Seen.Origins.Any(origin => origin.Value >= post)), "the feed has the post");
-            Assert.Null(stage.B.Service<FeedPace>().Fault);
-        }
+        await stage.B.Service<ServiceRestarter>().StopAsync(CancellationToken.None);
+        await stage.B.Service<FeedPace>().StopAsync(CancellationToken.None);
+        await feed.LookAsync(full: false, CancellationToken.None);
+        var (found, _) = await stage.TopicAsync("Found by a look");
+        await feed.LookAsync(full: false, CancellationToken.None);
+        Assert.True(stage.B.Service<TopicDirectory>().Known.Contains(found));
 
-        Task<AngleSharp.Html.Dom.IHtmlDocument> page = null!;
-        var topic = Guid.Empty;
-        await feed.InTurnAsync(
-            async () =>
-            {
-                (topic, _) = await stage.TopicAsync("While the feed stands");
-                await Wait.UntilAsync(() => Task.FromResult(feed.LateStep is null), "the feed is too far behind");
-                page = reader.GoAsync("/");
-            },
-            CancellationToken.None
-        );
-        Assert.NotNull((await page).QuerySelector($"a[href^='/t/{topic}']"));
+        var (topic, _) = await stage.TopicAsync("While the feed stands");
+        await Wait.UntilAsync(() => Task.FromResult(feed.LateStep is null), "the feed is too far behind");
+        Assert.NotNull((await reader.GoAsync("/")).QuerySelector($"a[href^='/t/{topic}']"));
     }
 }

@@ -131,6 +131,7 @@ public sealed partial class BrowserTests
         Assert.InRange(await ReadOnScreenAsync(page, ann, topic, posts), read + 1, read + 7);
         await ScrollToPostAsync(page, 122);
         await Wait.UntilAsync(async () => await ann.FirstUnreadAsync(topic) is null, "all is read");
+        await ring.A.Service<ReadMarks>().SaveWaitingAsync();
         Assert.Empty(await ann.NewsAsync());
         AssertNoFaults();
     }
@@ -190,7 +191,7 @@ public sealed partial class BrowserTests
         AssertNoFaults();
     }
 
-    /// <summary>Waits until the board has saved what the page has reached, and returns the number of that post.</summary>
+    /// <summary>Waits until the board knows what the page has reached, and returns the number of that post.</summary>
     private static async Task<int> ReadOnScreenAsync(IPage page, Reader reader, Guid topic, List<Guid> posts)
     {
         var number = 0;
@@ -200,7 +201,7 @@ public sealed partial class BrowserTests
                 number = posts.IndexOf(Guid.Parse((await page.Locator("#posts[data-read]").GetAttributeAsync("data-read"))!)) + 1;
                 return await reader.FirstUnreadAsync(topic) == posts[number];
             },
-            "the board has saved what the page has reached"
+            "the board knows what the page has reached"
         );
         return number;
     }

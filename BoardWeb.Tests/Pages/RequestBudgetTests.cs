@@ -18,12 +18,12 @@ public sealed class RequestBudgetTests
     private static readonly Budget[] Budgets =
     [
         new("front page, guest", Statements: 0, Kilobytes: 9, visits => visits.FrontPageAsync(visits.Guest)),
-        new("front page, member", Statements: 1, Kilobytes: 63, visits => visits.FrontPageAsync(visits.Member)),
+        new("front page, member", Statements: 0, Kilobytes: 55, visits => visits.FrontPageAsync(visits.Member)),
         new("cached topic, guest", Statements: 0, Kilobytes: 9, visits => visits.CachedTopicAsync(visits.Guest)),
-        new("cached topic, member", Statements: 1, Kilobytes: 51, visits => visits.CachedTopicAsync(visits.Member)),
-        new("uncached topic, guest", Statements: 2, Kilobytes: 495, visits => visits.UncachedTopicAsync(visits.Guest)),
-        new("uncached topic, member", Statements: 2, Kilobytes: 428, visits => visits.UncachedTopicAsync(visits.Member)),
-        new("read mark", Statements: 5, Kilobytes: 110, visits => visits.ReadMarkAsync()),
+        new("cached topic, member", Statements: 0, Kilobytes: 42, visits => visits.CachedTopicAsync(visits.Member)),
+        new("uncached topic, guest", Statements: 1, Kilobytes: 495, visits => visits.UncachedTopicAsync(visits.Guest)),
+        new("uncached topic, member", Statements: 1, Kilobytes: 428, visits => visits.UncachedTopicAsync(visits.Member)),
+        new("read mark", Statements: 2, Kilobytes: 50, visits => visits.ReadMarkAsync()),
         new("opening a stream", Statements: 1, Kilobytes: 39, visits => visits.StreamAsync()),
         new("reply, with the next page", Statements: 15, Kilobytes: 840, visits => visits.ReplyAsync()),
         new("idle second", Statements: 5, Kilobytes: 224, visits => visits.IdleSecondAsync()),

@@ -263,7 +263,9 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         await Wait.UntilAsync(
             async () =>
             {
+                reader.MoveTo(node.Url);
                 await reader.GoAsync($"/t/{topic}");
+                reader.MoveTo(stage.A.Url); // it knows only saved marks
                 return (await reader.GoAsync("/c/general")).QuerySelector($".list .unread[href*='{topic}']") is null;
             },
             "the next page leaves another"

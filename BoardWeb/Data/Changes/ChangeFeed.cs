@@ -211,7 +211,7 @@ public sealed class ChangeFeed : IDisposable
     /// <summary>Asks how far the server has replicated, which costs far less than a step, and takes a step only for new rows. A row that
     /// somebody else writes directly to this server can be missed until the next step. One call at a time.</summary>
     /// <param name="full">Takes a full step in any case.</param>
-    internal async Task LookAsync(bool full, CancellationToken cancel)
+    public async Task LookAsync(bool full, CancellationToken cancel)
     {
         _database.GoFirst();
         var look = new Look(Stopwatch.GetTimestamp(), await _queries.LogPositionAsync(cancel));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Connect.BoardWeb.Data.Writes;
@@ -35,6 +36,8 @@ public sealed class ChangeQueries(BoardDatabase database)
 
     /// <summary>The statement for the position that each connection has prepared.</summary>
     private readonly ConditionalWeakTable<DbConnection, Prepared> _prepared = [];
+
+    private readonly ConcurrentDictionary<Table, (Part Part, string Sql)> _parts = [];
 
     /// <summary>The tables of the server, and whether each has its index by origin.</summary>
     private volatile Dictionary<string, bool> _tables = [];
@@ -102,7 +105,7 @@ public sealed class ChangeQueries(BoardDatabase database)
     )
     {
         var tables = after.Keys.Where(Has).ToList();
-        var parts = tables.Select((table, i) => $"(SELECT {i}, {Beyond(table, after[table], gapOf)} LIMIT {limit})").ToList();
+        var parts = tables.Select((table, i) => PartOf(table, new(i, after[table], limit, _tables[table.Name]), gapOf)).ToList();
         if (Has(CoreTables.Heartbeat))
             parts.Add($"(SELECT -1, node, {IdAt("written_at", "''")}, {Columns([])} FROM heartbeat)");
         parts.Add($"(SELECT -2, node, up_to, {Columns([])} FROM read_mark WHERE account_id = {Notes} AND subject_id = {Notes})");
@@ -162,8 +165,21 @@ public sealed class ChangeQueries(BoardDatabase database)
 
     private static int Compare(RowChange a, RowChange b) => a.Origin == b.Origin ? a.Id.CompareTo(b.Id) : a.Origin.CompareTo(b.Origin);
 
-    private string Beyond(Table table, Watermarks after, Func<Table, long, (Guid From, Guid To)?> gapOf)
+    /// <summary>Most tables have had no row since the last statement, so their part of it is the same.</summary>
+    private string PartOf(Table table, Part part, Func<Table, long, (Guid From, Guid To)?> gapOf)
     {
+        var hasGap = part.After.Origins.Any(origin => gapOf(table, origin.Key) is not null);
+        if (!hasGap && _parts.TryGetValue(table, out var known) && known.Part == part)
+            return known.Sql;
+        var sql = $"(SELECT {part.Number}, {Beyond(table, part, gapOf)} LIMIT {part.Limit})";
+        if (!hasGap)
+            _parts[table] = (part, sql);
+        return sql;
+    }
+
+    private static string Beyond(Table table, Part part, Func<Table, long, (Guid From, Guid To)?> gapOf)
+    {
+        var after = part.After;
         var id = table.ChangedAt is null ? "id" : IdAt(table.ChangedAt, "SUBSTRING(id, 5, 10)");
         var ranges = after.Origins.Select(o =>
             gapOf(table, o.Key) is var (first, last) && last > o.Value
@@ -171,7 +187,7 @@ public sealed class ChangeQueries(BoardDatabase database)
                 : Above(o.Key, o.Value)
         );
         var known = string.Join(',', after.Origins.Select(o => o.Key).Append(ImportedRow.Origin));
-        return $"node, {id}, {Columns(table.Followed!)} FROM {table.Name} {(_tables[table.Name] ? "FORCE INDEX (by_origin)" : "")} "
+        return $"node, {id}, {Columns(table.Followed!)} FROM {table.Name} {(part.IsIndexed ? "FORCE INDEX (by_origin)" : "")} "
             + $"WHERE (node NOT IN ({known}){string.Concat(ranges)}) AND {UpTo(table, ValidId.Last)} "
             + $"ORDER BY node, {table.ChangedAt ?? "id"}";
 
@@ -190,6 +206,9 @@ public sealed class ChangeQueries(BoardDatabase database)
 
     private static string IdAt(string milliseconds, string rest) =>
         $"RPAD(CONCAT(UNHEX(LPAD(HEX({milliseconds}), 12, '0')), {rest}), 16, 0x00)";
+
+    /// <summary>What the part of a table depends on. The watermarks are compared by reference.</summary>
+    private readonly record struct Part(int Number, Watermarks After, int Limit, bool IsIndexed);
 
     /// <summary>What the statement for the position depends on. The collections are compared by reference.</summary>
     private sealed record Prepared(IReadOnlyList<Table> Tables, Dictionary<string, bool> Schema, Guid Horizon);

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
@@ -46,7 +47,8 @@ public sealed class ReadMarks(
         upTo = reader.MarkAt(subject, upTo);
         if (reader.HasRead(account, subject, upTo))
             return;
-        if (reader.Unsaved.TryAdd(new(account, subject, upTo)))
+        // Without the loop, pages would count a mark that is never saved.
+        if (ExecuteTask is { IsCompleted: false } && reader.Unsaved.TryAdd(new(account, subject, upTo)))
             _wake.Wake();
         else
             metrics.ReadMarksDropped.Inc();
@@ -82,19 +84,24 @@ public sealed class ReadMarks(
         using var acting = Actor.OfJob("read marks").Begin();
         foreach (var marks in reader.Unsaved.All().Chunk(MaxBatch))
         {
-            // With older knowledge, a mark is at worst saved without need.
-            feed.BeginPage(feed.LateStep);
+            feed.BeginPage(); // its parts share one step
             var isSaved = await SaveAsync(marks, CancellationToken.None);
             foreach (var mark in marks)
                 reader.Unsaved.Remove(mark, isSaved);
         }
     }
 
+    /// <summary>For a page that finds the marks of this reader with SQL.</summary>
+    public Task SaveWaitingAsync(Guid account) => reader.Unsaved.Of(account) is null ? Task.CompletedTask : SaveWaitingAsync();
+
     /// <summary>The web server has stopped before, and the writer stops afterwards.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
-        await SaveWaitingAsync().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Other services may have used up the host's time.
+        await SaveWaitingAsync()
+            .WaitAsync(BoardDatabase.PageDeadline, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
