@@ -283,6 +283,19 @@ public sealed class DigestedTableTests
         Assert.Equal((_table.Truth, 1), (_kept.Tree.Total, _kept.WholeReads));
     }
 
+    [Fact]
+    public async Task Counters_that_have_waited_for_other_tables_do_not_look_like_a_restart()
+    {
+        Fill(100);
+        var clock = new SteppedClock();
+        var kept = new DigestedTable("post", _table, clock);
+        await kept.RefreshAsync(null, whole: false, Cancel);
+        var counters = await _table.CountersAsync(Cancel);
+        clock.Seconds = 600;
+        await kept.RefreshAsync(counters, whole: false, Cancel, age: TimeSpan.FromSeconds(600));
+        Assert.Equal(1, kept.WholeReads);
+    }
+
     private sealed class SteppedClock : TimeProvider
     {
         public int Seconds { get; set; }

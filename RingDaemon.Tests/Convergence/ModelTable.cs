@@ -25,6 +25,14 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
     /// <summary>Runs before each count, so that a test can write during a refresh.</summary>
     public Action? BeforeCount { get; set; }
 
+    /// <summary>Runs before each count of a range, with which the daemon also looks for a flood.</summary>
+    public Action? BeforeCountBetween { get; set; }
+
+    /// <summary>False if a row arrives during each tally.</summary>
+    public bool HasGaps { get; set; }
+
+    public long RowsCounted { get; private set; }
+
     /// <summary>Runs after small tables were read together.</summary>
     public Action? AfterSmall { get; set; }
 
@@ -42,7 +50,9 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
 
     public IReadOnlyDictionary<UInt128, ulong> Rows => _rows;
 
-    public RangeDigest Truth => _rows.Aggregate(default(RangeDigest), (sum, row) => sum + new RangeDigest(1, Hash(row.Key, row.Value)));
+    public RangeDigest Truth => SumOf(_rows);
+
+    public RangeDigest TruthBefore(UInt128 key) => SumOf(_rows.Where(row => row.Key < key));
 
     public void Insert(UInt128 key, ulong content = 1)
     {
@@ -113,6 +123,7 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
     public Task<List<PrefixCount>> CountAsync(string table, UInt128 from, int digits, CancellationToken cancel)
     {
         BeforeCount?.Invoke();
+        RowsCounted += _rows.Keys.Count(key => key >= from);
         return Task.FromResult(
             _rows
                 .Where(r => r.Key >= from)
@@ -122,8 +133,25 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
         );
     }
 
-    public Task<long> CountBeforeAsync(string table, UInt128 key, CancellationToken cancel) =>
-        Task.FromResult((long)_rows.Count(r => r.Key < key));
+    public Task<long> CountBeforeAsync(string table, UInt128 key, CancellationToken cancel)
+    {
+        RowsCounted += _rows.Count;
+        return Task.FromResult((long)_rows.Count(r => r.Key < key));
+    }
+
+    public Task<long> CountBetweenAsync(string table, UInt128 first, UInt128 last, CancellationToken cancel)
+    {
+        BeforeCountBetween?.Invoke();
+        long rows = _rows.Keys.Count(key => key >= first && key <= last);
+        RowsCounted += rows;
+        return Task.FromResult(rows);
+    }
+
+    public Task<Tally> TallyAsync(string table, UInt128 from, CancellationToken cancel)
+    {
+        var rows = _rows.Keys.Concat(_inFlight.Keys).Count(key => key >= from);
+        return Task.FromResult(new Tally(_modified, rows, HasGaps ? _modified : _modified + 1));
+    }
 
     public Task<List<PrefixDigest>> DigestAsync(string table, UInt128 first, UInt128 last, int digits, CancellationToken cancel)
     {
@@ -155,6 +183,9 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
                 : (Slice?)Slice.Of(from, keys[0], keys.Count > SliceRows ? keys[^1] : _rows.Keys.Last(), more: keys.Count > SliceRows)
         );
     }
+
+    private static RangeDigest SumOf(IEnumerable<KeyValuePair<UInt128, ulong>> rows) =>
+        rows.Aggregate(default(RangeDigest), (sum, row) => sum + new RangeDigest(1, Hash(row.Key, row.Value)));
 
     private static ulong Hash(UInt128 key, ulong content)
     {

@@ -28,6 +28,17 @@ public sealed class DigestTree
     /// <summary>The sum of the leaves in a range of keys. The range must contain only whole leaves.</summary>
     public RangeDigest Of(UInt128 first, UInt128 last) => Fold(IndexOf(first), EndOf(last));
 
+    /// <summary>The end of the range that starts at a key and has at most so many rows, but at least one leaf. After the last leaf, it is
+    /// the last of all keys.</summary>
+    public UInt128 LastOfRows(UInt128 first, int rows)
+    {
+        var from = IndexOf(first);
+        var (end, sum) = (from, 0L);
+        while (end < _leaves.Count && (end == from || sum + _leaves[end].Sum.Rows <= rows))
+            sum += _leaves[end++].Sum.Rows;
+        return end == _leaves.Count ? UInt128.MaxValue : _leaves[end - 1].Prefix.Last;
+    }
+
     /// <summary>The leaf that contains all keys of a prefix; null if there is none.</summary>
     public Leaf? Covering(KeyPrefix prefix)
     {

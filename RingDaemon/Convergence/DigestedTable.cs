@@ -4,7 +4,8 @@ namespace Connect.RingDaemon.Convergence;
 
 /// <summary>The digests of one table on this node, and the proof that they are current. InnoDB counts every modified row. If this count
 /// equals the number of additional rows, rows were only inserted, and only the ranges with more rows are read again. If it equals the sum
-/// of additional and missing rows, those ranges are read again. In all other cases the whole table is read.
+/// of additional and missing rows, those ranges are read again. In all other cases the whole table is read. During a flood of new
+/// rows, it is only counted, and read afterwards.
 /// <para>Only one call at a time, except <see cref="ReadFirstAsync"/>.</para></summary>
 public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider time)
 {
@@ -16,6 +17,9 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
 
     /// <summary>A quiet moment is unlikely after so many rows were written during the attempts.</summary>
     private const int MaxRowsMeanwhile = 200;
+
+    /// <summary>The number of tallies, one after the other, that try to fit between two inserts.</summary>
+    private const int MaxTallies = 20;
 
     /// <summary>No further attempt begins after this time. On a busy server each one can take seconds.</summary>
     private static readonly TimeSpan MaxAttemptTime = TimeSpan.FromSeconds(3);
@@ -33,7 +37,16 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     private TableMark? _mark;
     private UInt128 _next;
 
+    /// <summary>The ranges have the right number of rows as of this time.</summary>
+    private DateTimeOffset _countedAt;
+
+    /// <summary>The table was only counted when its counter proved nothing, so rows may have been updated.</summary>
+    private bool _mustBeRead;
+
     public string Name => name;
+
+    /// <summary>The tables of one server share it.</summary>
+    public ReadingPace Pace { get; init; } = new(reader, time);
 
     public DigestTree Tree => _tree;
 
@@ -55,17 +68,25 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     private TimeSpan Now => time.GetElapsedTime(_began);
 
     /// <summary>Updates the digests.</summary>
-    /// <param name="counters">Counters that were just read, which show whether the table was changed; null to read them here.</param>
+    /// <param name="counters">Counters of this request, which show whether the table was changed; null to read them here.</param>
     /// <param name="whole">Reads all rows, whatever the counters say.</param>
     /// <param name="cancel">Ends the refresh. The digests stay usable, and <see cref="SettledAt"/> tells their age.</param>
     /// <param name="mayWait">False to read the whole table at once, without waiting up to 2.3 s for a quiet moment.</param>
-    public async Task RefreshAsync(ModificationCounters? counters, bool whole, CancellationToken cancel, bool mayWait = true)
+    /// <param name="age">Of <paramref name="counters"/>. Without it, their old uptime would look like a restart of the server.</param>
+    public async Task RefreshAsync(
+        ModificationCounters? counters,
+        bool whole,
+        CancellationToken cancel,
+        bool mayWait = true,
+        TimeSpan age = default
+    )
     {
         var attempts = mayWait ? MaxAttempts : 1;
-        var read = whole || SettledAt is null;
+        var given = counters is not null && MarkOf(counters) is { } mark ? mark with { At = Now - age } : null;
+        var read = whole || SettledAt is null || (_mustBeRead && !await Pace.IsFloodedAsync(name, cancel));
         if (read)
-            await ReadWholeAsync(TimeSpan.Zero, attempts, cancel);
-        var before = read || counters is null ? null : MarkOf(counters);
+            await ReadAgainAsync(attempts, cancel);
+        var before = read ? null : given;
         var end = Now + MaxAttemptTime;
         TableMark? first = null;
         for (var (look, last) = (1, false); !last; look++)
@@ -77,8 +98,13 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
             // The whole table was read a moment ago. Once per refresh is enough.
             if (outcome == Outcome.Settled || (outcome == Outcome.Unexplained && read))
                 return;
+            if (outcome == Outcome.Unexplained && await Pace.IsFloodedAsync(name, cancel))
+            {
+                await RecountAsync(cancel);
+                return;
+            }
             if (outcome == Outcome.Unexplained)
-                await ReadWholeAsync(TimeSpan.Zero, attempts, cancel);
+                await ReadAgainAsync(attempts, cancel);
             else
                 await Task.Delay(Pause, time, cancel);
             read |= outcome == Outcome.Unexplained;
@@ -93,13 +119,10 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     public async Task<bool> RereadAsync(int rows, CancellationToken cancel)
     {
         var from = _tree.IndexOf(_next);
-        var (end, sum) = (from, 0L);
-        while (end < _tree.Leaves.Count && (end == from || sum + _tree.Leaves[end].Sum.Rows <= rows))
-            sum += _tree.Leaves[end++].Sum.Rows;
         // Also read the ranges between leaves, in which the tree has no rows.
         var first = from == 0 ? 0 : _tree.Leaves[from - 1].Prefix.Last + 1;
-        var atEnd = end == _tree.Leaves.Count;
-        var last = atEnd ? UInt128.MaxValue : _tree.Leaves[end - 1].Prefix.Last;
+        var last = _tree.LastOfRows(first, rows);
+        var atEnd = last == UInt128.MaxValue;
         await ReadRangeAsync(first, last, cancel);
         _tree.Compact();
         _next = atEnd ? 0 : last + 1;
@@ -140,7 +163,7 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
         /// <summary>Rows were written meanwhile, so check again.</summary>
         Busy,
 
-        /// <summary>There were modifications other than inserted rows.</summary>
+        /// <summary>There were modifications other than inserted rows, or the counter cannot rule them out.</summary>
         Unexplained,
     }
 
@@ -148,20 +171,25 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     {
         var began = time.GetUtcNow();
         if (_mark is null || before is null)
-            return await FollowAsync(cancel);
+        {
+            if (await Pace.IsFloodedAsync(name, cancel))
+                return Outcome.Unexplained;
+            await FollowAsync(0, cancel);
+            return Outcome.Settled;
+        }
         if (_mark.ModificationsUntil(before) is not { } modified)
             return Outcome.Unexplained;
         if (modified == 0 && _mark.Rows == _tree.Total.Rows)
             return Settle(before with { Rows = _mark.Rows }, began);
-        var settled = SettledAt!.Value;
         // If an earlier attempt updated digests without a new mark, differences in single ranges prove nothing.
         var (matched, seen) = (_tree.Total.Rows == _mark.Rows, 0L);
-        foreach (var start in new[] { KeyOf(settled - Recent), KeyOf(settled - Day), UInt128.Zero })
+        var recent = KeyPrefix.KeyOf(_countedAt - Recent);
+        foreach (var start in new[] { recent, KeyPrefix.KeyOf(_countedAt - Day), UInt128.Zero })
         {
-            var from = start == 0 ? 0 : _tree.Covering(KeyPrefix.Of(start, KeyPrefix.MaxDigits))?.Prefix.First ?? start;
-            var digits = CountComparison.Digits(_tree, from, MaxCounts);
-            var compared = CountComparison.Of(_tree, from, digits, await reader.CountAsync(name, from, digits, cancel));
-            var rows = (from == 0 ? 0 : _tree.Of(0, from - 1).Rows) + compared.Rows;
+            var from = StartOfLeaf(start);
+            var compared = await CompareCountsAsync(from, cancel);
+            var older = from == 0 ? 0 : _tree.Of(0, from - 1).Rows;
+            var rows = older + compared.Rows;
             seen += compared.More + compared.Fewer;
             var after = await MarkAsync(cancel);
             await ReadChangedAsync(compared.Changed, cancel);
@@ -172,8 +200,12 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
                 return Settle(after with { Rows = rows }, began);
             if (quiet && from == 0 && matched && seen == until)
                 return Settle(after with { Rows = rows }, began);
+            if (start == recent && (!quiet || after.InFlight > 0) && await OnlyInsertedAsync(_mark, from, older, cancel) is { } proof)
+                return Settle(proof, began);
             if (!quiet && !last)
                 return Outcome.Busy;
+            if (!quiet && await Pace.IsFloodedAsync(name, cancel))
+                return Outcome.Unexplained;
             if (from != 0)
                 continue;
             if (!quiet)
@@ -185,17 +217,85 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
         return Outcome.Busy;
     }
 
-    /// <summary>Updates the digests for rows that were added or removed, without a proof that nothing else changed.</summary>
-    private async Task<Outcome> FollowAsync(CancellationToken cancel)
+    /// <summary>The proof for a table without a quiet moment. No count can find more additional rows than were inserted. So if it finds as
+    /// many as were modified by its end, nothing else has happened.</summary>
+    /// <param name="since">The last mark.</param>
+    /// <param name="from">The first key that is counted.</param>
+    /// <param name="older">The number of rows that the tree has before that key.</param>
+    /// <param name="cancel">Ends the attempts.</param>
+    /// <returns>A new mark; null if there is no proof.</returns>
+    private async Task<TableMark?> OnlyInsertedAsync(TableMark since, UInt128 from, long older, CancellationToken cancel)
     {
-        var digits = CountComparison.Digits(_tree, 0, MaxCounts);
-        await ReadChangedAsync(CountComparison.Of(_tree, 0, digits, await reader.CountAsync(name, 0, digits, cancel)).Changed, cancel);
-        return Outcome.Settled;
+        var newest = UInt128.Max(from, KeyPrefix.KeyOf(time.GetUtcNow() - ReadingPace.Newest));
+        var known = older + await CountAsync(from, newest, cancel);
+        var mark = await TallyAsync(newest, t => known + t.Rows - since.Rows == t.ModifiedAfter - since.Counters.Modified, cancel);
+        return mark is not null && since.ModificationsUntil(mark) is not null ? mark with { Rows = known + mark.Rows } : null;
     }
+
+    /// <summary>Counts all rows in slices, which finds missing and additional rows. A new mark then saves the next refresh this
+    /// work.</summary>
+    private async Task RecountAsync(CancellationToken cancel)
+    {
+        var began = time.GetUtcNow();
+        var newest = KeyPrefix.KeyOf(began - ReadingPace.Newest);
+        // The mark comes first, so that the next refresh notices a change behind the slices.
+        var hasCounters = await MarkAsync(cancel) is not null;
+        var mark = hasCounters ? await TallyAsync(newest, t => t.ModifiedBefore == t.ModifiedAfter, cancel) : null;
+        var end = StartOfLeaf(UInt128.Min(newest, KeyPrefix.KeyOf(_countedAt - Recent)));
+        var rows = await CountAsync(end, newest, cancel);
+        for (UInt128 first = 0; first < end; )
+        {
+            var (started, last) = (time.GetTimestamp(), UInt128.Min(_tree.LastOfRows(first, RangeReader.SliceRows), end - 1));
+            var found = await reader.CountBetweenAsync(name, first, last, cancel);
+            if (found != _tree.Of(first, last).Rows)
+                await ReadRangeAsync(first, last, cancel);
+            rows += found;
+            first = last + 1;
+            await Pace.PauseAsync(name, started, cancel);
+        }
+        await FollowAsync(end, cancel);
+        _mark = mark is null ? null : mark with { Rows = rows + mark.Rows };
+        _countedAt = began;
+        _mustBeRead = true;
+    }
+
+    /// <returns>The mark of the first tally that fits, with the rows from <paramref name="from"/> on; null if none does.</returns>
+    private async Task<TableMark?> TallyAsync(UInt128 from, Func<Tally, bool> fits, CancellationToken cancel)
+    {
+        var end = Now + MaxAttemptTime;
+        for (var attempt = 0; attempt < MaxTallies && Now <= end; attempt++)
+        {
+            var tally = await reader.TallyAsync(name, from, cancel);
+            if (fits(tally))
+                return (await MarkAsync(cancel))?.With(tally);
+        }
+        return null;
+    }
+
+    /// <param name="first">The first key.</param>
+    /// <param name="end">The key after the last one.</param>
+    /// <param name="cancel">Ends the query.</param>
+    private async Task<long> CountAsync(UInt128 first, UInt128 end, CancellationToken cancel) =>
+        first < end ? await reader.CountBetweenAsync(name, first, end - 1, cancel) : 0;
+
+    /// <summary>Updates the digests for rows that were added or removed, without a proof that nothing else changed.</summary>
+    private async Task FollowAsync(UInt128 from, CancellationToken cancel) =>
+        await ReadChangedAsync((await CompareCountsAsync(from, cancel)).Changed, cancel);
+
+    private async Task<CountComparison> CompareCountsAsync(UInt128 from, CancellationToken cancel)
+    {
+        var digits = CountComparison.Digits(_tree, from, MaxCounts);
+        return CountComparison.Of(_tree, from, digits, await reader.CountAsync(name, from, digits, cancel));
+    }
+
+    /// <summary>The key itself if it is in no leaf.</summary>
+    private UInt128 StartOfLeaf(UInt128 key) => _tree.Covering(KeyPrefix.Of(key, KeyPrefix.MaxDigits))?.Prefix.First ?? key;
 
     private Outcome Settle(TableMark mark, DateTimeOffset at)
     {
-        (_mark, SettledAt) = (mark, at);
+        (_mark, _countedAt) = (mark, at);
+        if (!_mustBeRead)
+            SettledAt = at;
         return Outcome.Settled;
     }
 
@@ -207,38 +307,55 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     public async Task ReadFirstAsync(TimeSpan pause, CancellationToken cancel, bool mayWait = true)
     {
         if (SettledAt is null)
-            await ReadWholeAsync(pause, mayWait ? MaxAttempts : 1, cancel);
+            await ReadWholeAsync(() => CleanMarkAsync(mayWait ? MaxAttempts : 1, cancel), _ => Task.Delay(pause, time, cancel), cancel);
+    }
+
+    private Task ReadAgainAsync(int attempts, CancellationToken cancel)
+    {
+        return ReadWholeAsync(NewMarkAsync, began => Pace.PauseAsync(name, began, cancel), cancel);
+
+        async Task<TableMark?> NewMarkAsync()
+        {
+            if (SettledAt is null || !await Pace.IsFloodedAsync(name, cancel))
+                return await CleanMarkAsync(attempts, cancel);
+            await RecountAsync(cancel);
+            return _mark;
+        }
     }
 
     /// <summary>Reads all rows. The digests then include everything committed before the start, and the mark shows later
     /// modifications.</summary>
-    private async Task ReadWholeAsync(TimeSpan pause, int attempts, CancellationToken cancel)
+    /// <param name="markAsync">Takes that mark.</param>
+    /// <param name="pauseAsync">Runs between two slices, and gets the timestamp at which the first of them began.</param>
+    /// <param name="cancel">Ends the reading.</param>
+    private async Task ReadWholeAsync(Func<Task<TableMark?>> markAsync, Func<long, Task> pauseAsync, CancellationToken cancel)
     {
         var (began, readsBefore) = (time.GetUtcNow(), WholeReads);
-        var mark = await CleanMarkAsync(attempts, cancel);
+        var mark = await markAsync();
         var tree = new DigestTree();
         UInt128 from = 0;
         while (await reader.SliceAsync(name, from, cancel) is { } slice)
         {
+            var started = time.GetTimestamp();
             foreach (var part in await DigestAsync(from, slice.Last, slice.Digits, cancel))
                 tree.Append(part, Seconds);
             if (slice.Last == UInt128.MaxValue)
                 break;
             from = slice.Last + 1;
-            if (pause > TimeSpan.Zero)
-                await Task.Delay(pause, time, cancel);
+            await pauseAsync(started);
         }
         tree.Compact();
         if (WholeReads != readsBefore)
             return; // another call has read the whole table
         (_tree, _mark, _next, SettledAt) = (tree, mark, 0, began);
+        (_countedAt, _mustBeRead) = (began, false);
         WholeReads++;
     }
 
     /// <summary>A mark without uncommitted rows; null if there was no such moment, or there are no counters.</summary>
     private async Task<TableMark?> CleanMarkAsync(int attempts, CancellationToken cancel)
     {
-        var from = KeyOf(time.GetUtcNow() - Recent);
+        var from = KeyPrefix.KeyOf(time.GetUtcNow() - Recent);
         var old = await reader.CountBeforeAsync(name, from, cancel);
         var end = Now + MaxAttemptTime;
         for (var look = 0; look < attempts && Now <= end; look++)
@@ -270,10 +387,13 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     {
         for (var i = 0; i < changed.Count; )
         {
-            var (first, last) = (changed[i].Prefix.First, changed[i].Prefix.Last);
-            for (i++; i < changed.Count && _tree.Of(first, changed[i].Prefix.Last).Rows <= RangeReader.SliceRows / 2; i++)
-                last = changed[i].Prefix.Last;
+            var (first, last, rows) = (changed[i].Prefix.First, changed[i].Prefix.Last, changed[i].Rows);
+            for (i++; i < changed.Count && rows + _tree.Of(first, changed[i].Prefix.Last).Rows <= RangeReader.SliceRows / 2; i++)
+                (last, rows) = (changed[i].Prefix.Last, rows + changed[i].Rows);
+            var started = time.GetTimestamp();
             await ReadRangeAsync(first, last, cancel);
+            if (i < changed.Count)
+                await Pace.PauseAsync(name, started, cancel);
         }
         if (changed.Count > 0)
             _tree.Compact();
@@ -304,7 +424,4 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     }
 
     private long Seconds => time.GetUtcNow().ToUnixTimeSeconds();
-
-    /// <summary>The lowest key of a row created at this time. A UUIDv7 starts with 48 bits of milliseconds.</summary>
-    private static UInt128 KeyOf(DateTimeOffset made) => (UInt128)(ulong)Math.Max(0, made.ToUnixTimeMilliseconds()) << 80;
 }

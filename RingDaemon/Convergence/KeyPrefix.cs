@@ -66,6 +66,9 @@ public readonly record struct KeyPrefix
         return digits;
     }
 
+    /// <summary>The lowest key of a row created at this time. A UUIDv7 starts with 48 bits of milliseconds.</summary>
+    public static UInt128 KeyOf(DateTimeOffset made) => (UInt128)(ulong)Math.Max(0, made.ToUnixTimeMilliseconds()) << 80;
+
     public static byte[] Bytes(UInt128 key)
     {
         var bytes = new byte[16];

@@ -33,7 +33,7 @@ public sealed record PrefixSum(string Prefix, long Rows, string Digest);
 
 /// <summary>Keeps the digests of all tables of this node. Each request updates them first, which is cheap if nothing was written (<see
 /// cref="DigestedTable"/>). Requests run one at a time.</summary>
-public sealed class TableDigests(IRangeReader reader, IReplicationServer server, NodeSettings settings, TimeProvider time) : IDisposable
+public sealed class TableDigests : IDisposable
 {
     /// <summary>The longest wait for another request. The first reading of a large table takes long.</summary>
     private static readonly TimeSpan QueueTimeout = TimeSpan.FromMinutes(10);
@@ -42,8 +42,20 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
     private const int QuietAttempts = 3;
 
     private readonly SemaphoreSlim _turn = new(1, 1);
-    private readonly DigestedTable[] _tables = [.. BoardSchema.Tables.Select(table => new DigestedTable(table, reader, time))];
+    private readonly IRangeReader _reader;
+    private readonly IReplicationServer _server;
+    private readonly NodeSettings _settings;
+    private readonly TimeProvider _time;
+    private readonly ReadingPace _pace;
+    private readonly DigestedTable[] _tables;
     private int _rotating;
+
+    public TableDigests(IRangeReader reader, IReplicationServer server, NodeSettings settings, TimeProvider time)
+    {
+        (_reader, _server, _settings, _time) = (reader, server, settings, time);
+        _pace = new(reader, time);
+        _tables = [.. BoardSchema.Tables.Select(table => new DigestedTable(table, reader, time) { Pace = _pace })];
+    }
 
     /// <summary>Updates and returns the digests.</summary>
     /// <param name="whole">Reads all rows again.</param>
@@ -52,19 +64,21 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
         InTurnAsync(
             async () =>
             {
-                var (asked, position) = (time.GetUtcNow(), await server.PositionAsync(cancel));
-                var counters = whole ? null : await reader.CountersAsync(cancel);
+                _pace.Begin();
+                var (asked, position) = (_time.GetUtcNow(), await _server.PositionAsync(cancel));
+                var counters = whole ? null : await _reader.CountersAsync(cancel);
+                var countedAt = _time.GetTimestamp();
                 var tables = await ExistingAsync(cancel);
                 // What keeps one table from getting a mark often affects all. Waiting again for each of them would take minutes.
                 var mayWait = true;
                 foreach (var table in tables)
                 {
                     var readsBefore = table.WholeReads;
-                    await table.RefreshAsync(counters, whole, cancel, mayWait);
+                    await table.RefreshAsync(counters, whole, cancel, mayWait, _time.GetElapsedTime(countedAt));
                     if (table.WholeReads > readsBefore && !table.HasMark)
                         mayWait = false;
                 }
-                return new NodeDigests(settings.Name, position.ToString(), asked, [.. tables.Select(Of)]);
+                return new NodeDigests(_settings.Name, position.ToString(), asked, [.. tables.Select(Of)]);
             },
             cancel
         );
@@ -156,12 +170,12 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
         string[] unread = [.. tables.Where(table => table.SettledAt is null).Select(table => table.Name)];
         for (var attempt = 0; attempt < QuietAttempts && unread.Length > 0; attempt++)
         {
-            await Task.Delay(ModificationCounters.InFlightIsFreshAfter, time, cancel);
-            var began = time.GetUtcNow();
-            if (await reader.CountersAsync(cancel) is not { InFlight: 0 } before)
+            await Task.Delay(ModificationCounters.InFlightIsFreshAfter, _time, cancel);
+            var began = _time.GetUtcNow();
+            if (await _reader.CountersAsync(cancel) is not { InFlight: 0 } before)
                 continue;
-            var found = await reader.DigestSmallAsync(unread, cancel);
-            if (await reader.CountersAsync(cancel) is { } after)
+            var found = await _reader.DigestSmallAsync(unread, cancel);
+            if (await _reader.CountersAsync(cancel) is { } after)
                 foreach (var (table, parts) in found)
                     Find(table).ReadFirst(parts, began, before, after);
             return true;
@@ -173,7 +187,7 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
     {
         if (tables.Count == 0)
             return;
-        var found = await reader.DigestSmallAsync([.. tables.Select(table => table.Name)], cancel);
+        var found = await _reader.DigestSmallAsync([.. tables.Select(table => table.Name)], cancel);
         foreach (var table in tables)
         {
             if (found.TryGetValue(table.Name, out var parts))
@@ -187,7 +201,7 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
     /// them.</summary>
     private async Task<DigestedTable[]> ExistingAsync(CancellationToken cancel)
     {
-        var step = (await server.IdentityAsync(cancel)).SchemaStep;
+        var step = (await _server.IdentityAsync(cancel)).SchemaStep;
         if (step >= BoardSchema.Steps.Count)
             return _tables;
         var names = ExpectedTables.NamesAfter(step);
@@ -206,7 +220,7 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
     {
         if (!await _turn.WaitAsync(QueueTimeout, cancel))
             throw new DatabaseUnavailableException(
-                $"The digests of {settings.Name} are being read for more than {QueueTimeout.TotalMinutes:0} minutes."
+                $"The digests of {_settings.Name} are being read for more than {QueueTimeout.TotalMinutes:0} minutes."
             );
         try
         {

@@ -94,8 +94,10 @@ internal sealed class MariaDbDialect : IDialect
         return Parse(values[0]).Union(Parse(values[1]).Only(values[2]));
     }
 
+    public string CountersView => "INNODB_SYS_TABLESTATS";
+
     public ModificationCounters Counters(DbConnection connection, string schema, string? table) =>
-        ModificationCounters.Read(connection, schema, table, "INNODB_SYS_TABLESTATS");
+        ModificationCounters.Read(connection, schema, table, CountersView);
 
     private static GtidSet Parse(string? text) => GtidSet.Parse(Engine.MariaDB, text);
 }
