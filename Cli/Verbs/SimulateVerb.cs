@@ -66,6 +66,7 @@ internal static class SimulateVerb
             Description = "Run this story instead of random ones: a file, or the text itself with ';' between lines",
             HelpName = "FILE|TEXT",
         };
+        var second = new Option<bool>("--second-source") { Description = "Each node also replicates from the node before its predecessor" };
         var trace = new Option<bool>("--trace") { Description = "Print all events" };
         var asDrawn = new Option<bool>("--no-shrink") { Description = "Do not shorten stories that break a rule" };
         var plant = new Option<string?>("--plant")
@@ -82,6 +83,7 @@ internal static class SimulateVerb
             nodes,
             draw,
             story,
+            second,
             trace,
             asDrawn,
             plant,
@@ -111,10 +113,11 @@ internal static class SimulateVerb
                 var (fewest, most) = Sizes(parse.GetValue(nodes)!);
                 var kind = Kinds.Single(k => k.Name == parse.GetValue(draw));
                 Story Drawn(ulong s) => (kind.Draw ?? options.Plant.Draw)?.Invoke(s) ?? StoryDraw.Of(s, fewest, most);
+                Story WithSources(Story s) => s with { SecondSource = s.SecondSource || parse.GetValue(second) };
                 var (first, told) = (parse.GetValue(seed), parse.GetValue(story) is { } text ? Read(text) : null);
                 var batch = SimulationBatch.Play(
                     told is null ? parse.GetValue(seeds) : 1,
-                    i => told ?? Drawn(first + (ulong)i),
+                    i => WithSources(told ?? Drawn(first + (ulong)i)),
                     options,
                     options.Tells ? result => Tell(output, result) : null,
                     cancel

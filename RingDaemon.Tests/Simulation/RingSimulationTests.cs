@@ -1,3 +1,4 @@
+using Connect.RingDaemon.Replication;
 using Connect.Simulator;
 using Connect.Simulator.Ring;
 using Xunit;
@@ -23,6 +24,64 @@ public class RingSimulationTests
 
     [Fact, Trait("Run", "all")]
     public Task Two_thousand_random_stories_lose_no_acknowledged_post_and_leave_no_ring_open() => PlayAsync(seeds: 2000);
+
+    [Fact]
+    public Task With_a_second_source_random_faults_lose_double_and_reorder_nothing() =>
+        Hold(seed => StoryDraw.Of(seed, 3, 5) with { SecondSource = true });
+
+    [Fact, Trait("Run", "all")]
+    public Task With_a_second_source_all_special_stories_keep_their_rules()
+    {
+        Func<ulong, Story>[] draws =
+        [
+            StoryDraw.ShortPauses,
+            StoryDraw.OneLongPause,
+            StoryDraw.Flapping,
+            StoryDraw.Purges,
+            StoryDraw.Resets,
+            StoryDraw.Administrator,
+            StoryDraw.OneCutLink,
+            StoryDraw.Partitions,
+            StoryDraw.ZoneOutage,
+            StoryDraw.WrongMtu,
+            StoryDraw.Snapshot,
+        ];
+        return Hold(seed => draws[(int)seed % draws.Length](seed) with { SecondSource = true }, draws.Length * FewStories);
+    }
+
+    [Theory]
+    [InlineData("yes", true)]
+    [InlineData("no", false)]
+    public Task Only_a_second_source_takes_a_row_past_a_frozen_server_before_that_is_detected(string setting, bool arrives) =>
+        Task.Run(
+            () =>
+            {
+                var ring = new SimulatedRing(StoryText.Read($"nodes 3; second-source {setting}"), new());
+                Assert.True(ring.Found());
+                ring.Run(TimeSpan.FromSeconds(5));
+                var (last, frozen) = (ring["n3"].Server, ring["n3"].Server.Source!);
+                frozen.Freeze();
+                frozen.Source!.Write(row: 1, _ => { });
+                ring.Run(TimeSpan.FromMilliseconds(100));
+                Assert.Equal((arrives, null), (last.Disk.Rows.Contains(1), ring.Violation));
+            },
+            TestContext.Current.CancellationToken
+        );
+
+    [Fact]
+    public Task A_node_warns_that_it_has_no_second_source_while_its_first_one_has_a_filter() =>
+        Task.Run(
+            () =>
+            {
+                var ring = new SimulatedRing(StoryText.Read("nodes 3; second-source yes"), new());
+                Assert.True(ring.Found());
+                ring["n3"].Server.Replica.Filter = ReplicationFilter.BoardAndAccounts;
+                ring["n3"].Server.Second.Reset();
+                ring.Run(TimeSpan.FromSeconds(5));
+                Assert.Contains("has a filter", Assert.Single(ring["n3"].SecondSourceWarnings).Reason, StringComparison.Ordinal);
+            },
+            TestContext.Current.CancellationToken
+        );
 
     private static async Task PlayAsync(int seeds)
     {

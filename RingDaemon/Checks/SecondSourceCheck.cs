@@ -20,7 +20,8 @@ public sealed class SecondSourceCheck(
     ISecondSource server,
     Peers peers,
     RingCommands commands,
-    IAudit audit
+    IAudit audit,
+    TimeProvider time
 ) : INodeCheck
 {
     /// <summary>The time that a new channel gets to connect, and the pause before the next attempt. Ten seconds.</summary>
@@ -44,7 +45,8 @@ public sealed class SecondSourceCheck(
         Running = status.Source == address && status.Running ? wanted?.Name : null;
         if ((status.Restrictions ?? (status.Filter == ReplicationFilter.Everything ? null : "a filter")) is { } restrictions)
             return await RemoveAsync($"somebody set {restrictions} for the second source", cancel);
-        if (wanted is null && status.Source is not null)
+        // Also if the next source cannot be reached: the earlier one may no longer serve.
+        if (status.Source is not null && status.Source != address)
         {
             await server.RemoveSecondAsync(cancel);
             audit.Add("stop replicating from the second source", "it cannot be used now", "stopped");
@@ -54,8 +56,10 @@ public sealed class SecondSourceCheck(
             _fault = null;
             return CheckResult.Passed;
         }
+        if (report.Replica.Filter != ReplicationFilter.Everything)
+            return Warning($"it does not replicate from {wanted.Name} while its first source has a filter");
         var hasFailed = status.Source == address || _fault is not null;
-        if (!hasFailed || settings.Clock.GetElapsedTime(_pointedAt) > RetryAfter)
+        if (!hasFailed || time.GetElapsedTime(_pointedAt) > RetryAfter)
         {
             _fault = status.Source == address ? status.LastError : null;
             await PointAsync(wanted, address!, cancel);
@@ -75,7 +79,7 @@ public sealed class SecondSourceCheck(
 
     private async Task PointAsync(Member source, ServerAddress address, CancellationToken cancel)
     {
-        _pointedAt = settings.Clock.GetTimestamp();
+        _pointedAt = time.GetTimestamp();
         var (tls, action) = (settings.Database.MemberTls(), $"also replicate from {source.Name}");
         const string why = "database:secondSource; it is the source of this node's source";
         try

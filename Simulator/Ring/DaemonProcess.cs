@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Connect.Node.Database;
+using Connect.Node.Ring;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Replication.Acknowledgement;
@@ -28,6 +30,7 @@ internal sealed class DaemonProcess : SynchronizationContext
     private readonly Acknowledgements _acknowledgements;
     private readonly OwnServerWatch _own;
     private readonly NodeClock _time;
+    private readonly SecondSourceCheck _second;
     private bool _paused;
     private bool _ended;
 
@@ -48,11 +51,12 @@ internal sealed class DaemonProcess : SynchronizationContext
         _departure = new(server, peers, Membership, daemon.State.Requests, daemon, _time);
         Repair = new(daemon, this, ring, new(daemon, server, _own));
         var actions = new SimulatedResyncActions(daemon, this, ring);
+        var account = new Account("r", "r");
         var work = new ServerActions(
             _own,
             peers,
             new PlantedCatchUp(server, peers, plant, _time),
-            new SourceSwitch(server, peers, new Account("r", "r"), tls: false, daemon, new DecisionCounts(), _time),
+            new SourceSwitch(server, peers, account, tls: false, daemon, new DecisionCounts(), _time),
             new Resync(server, actions, daemon.State.Resync, daemon, _time),
             _departure,
             _time
@@ -89,6 +93,8 @@ internal sealed class DaemonProcess : SynchronizationContext
             _time,
             new SimulatedLog<RingJoin>(daemon.Name, ring)
         );
+        var accounts = new DatabaseAccounts(account, account, account, account, account);
+        _second = new(settings, accounts, Agent, Membership, server, peers, RingCommands.InFolder("ring"), daemon, _time);
 
         SimulatedPeer Peer(string name) => new(Calls, ring[name].Server, daemon.Server, plant);
     }
@@ -107,6 +113,8 @@ internal sealed class DaemonProcess : SynchronizationContext
 
     public SimulatedRepair Repair { get; }
 
+    public CheckResult SecondSourceResult { get; private set; } = CheckResult.Passed;
+
     public void Start()
     {
         _daemon.Gossip.Time = _time;
@@ -119,6 +127,8 @@ internal sealed class DaemonProcess : SynchronizationContext
         });
         Run(Repair.FollowLogAsync);
         Run(Repair.CompareAsync);
+        if (_daemon.Settings.Database.SecondSource)
+            Run(KeepSecondSourceAsync);
         Run(() => _traffic.RepeatAsync(_time));
         Run(async () =>
         {
@@ -202,5 +212,21 @@ internal sealed class DaemonProcess : SynchronizationContext
             _ring.Defect($"code of {_daemon.Name} left the simulation's thread: {Environment.StackTrace}");
         else
             _ring.World.Next(() => Deliver(() => d(state)));
+    }
+
+    private async Task KeepSecondSourceAsync()
+    {
+        while (true)
+        {
+            try
+            {
+                SecondSourceResult = await _second.RunAsync(CancellationToken.None);
+            }
+            catch (DatabaseUnavailableException)
+            {
+                SecondSourceResult = CheckResult.Passed; // as in NodeChecks
+            }
+            await Calls.PassAsync(_second.Every);
+        }
     }
 }

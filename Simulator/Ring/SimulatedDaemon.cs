@@ -69,6 +69,8 @@ internal sealed class SimulatedDaemon : IAudit
 
     public SimulatedRepair Repair => _process.Repair;
 
+    public IReadOnlyList<RingProblem> SecondSourceWarnings => _process.SecondSourceResult.Warnings;
+
     /// <summary>It replicates from the source in its plan.</summary>
     public bool FollowsItsPlan => Report.Plan.Source is { } wanted && wanted == Server.Source?.Name;
 
@@ -260,6 +262,7 @@ internal sealed class SimulatedDaemon : IAudit
                 Engine = story.Engine,
                 Host = facts.MysqlHost,
                 Port = facts.MysqlPort,
+                SecondSource = story.SecondSource,
             },
             Web = { Url = facts.WebUrl },
         };

@@ -17,7 +17,7 @@ internal sealed class SimulatedReplication(
     Func<string, SimulatedServer> servers,
     PlantedBug plant,
     TimeProvider time
-) : IReplicationServer
+) : IReplicationServer, ISecondSource
 {
     private static readonly TimeSpan DriverGivesUp = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ApplyBeforeStop = TimeSpan.FromSeconds(1);
@@ -60,6 +60,7 @@ internal sealed class SimulatedReplication(
                     s.Replica.StopReceiver();
                     s.Replica.StopApplier();
                 });
+                await DropSecondAsync();
                 await SayAsync(s => s.Replica.Change(servers(source.Host)));
                 await SayAsync(s => s.Replica.Start());
             },
@@ -67,12 +68,38 @@ internal sealed class SimulatedReplication(
         );
     }
 
+    public Task<ReplicaStatus> SecondStatusAsync(CancellationToken cancel = default) => AskAsync(s => s.Second.Status);
+
+    public async Task<bool> PointSecondAtAsync(ServerAddress source, Account replication, ServerTls tls, CancellationToken cancel = default)
+    {
+        var isPointed = false;
+        await ChangeAsync(
+            async () =>
+            {
+                await DropSecondAsync();
+                if (
+                    await StatusAsync(cancel) is not { Running: true, Filter: ReplicationFilter.Everything } first
+                    || first.Source == source
+                )
+                    return;
+                await SayAsync(s => s.Second.Change(servers(source.Host)));
+                await SayAsync(s => s.Second.Start());
+                isPointed = true;
+            },
+            OwnServer.ChangeDeadline
+        );
+        return isPointed;
+    }
+
+    public Task RemoveSecondAsync(CancellationToken cancel = default) => ChangeAsync(DropSecondAsync, OwnServer.ChangeDeadline);
+
     /// <summary>Simulated servers have no other schemas, so no filter gets them past a transaction.</summary>
     public Task FilterAsync(ReplicationFilter filter, CancellationToken cancel = default) =>
         ChangeAsync(
             () =>
                 SayAsync(s =>
                 {
+                    s.Second.Reset();
                     s.Replica.Filter = filter;
                     s.Replica.Start();
                 }),
@@ -91,6 +118,7 @@ internal sealed class SimulatedReplication(
                     s.Replica.StopReceiver();
                     s.Replica.StopApplier();
                 });
+                await DropSecondAsync();
                 await SayAsync(s => s.Replica.Reset());
             },
             ApplyBeforeStop + OwnServer.ChangeDeadline
@@ -112,6 +140,8 @@ internal sealed class SimulatedReplication(
 
     public Task<IReadOnlyList<SettingFault>> CheckSettingsAsync(CancellationToken cancel = default) =>
         AskAsync<IReadOnlyList<SettingFault>>(_ => []);
+
+    private Task DropSecondAsync() => Own.Second.Source is null ? Task.CompletedTask : SayAsync(s => s.Second.Reset());
 
     private async Task DrainAsync(TimeSpan limit)
     {

@@ -241,6 +241,7 @@ internal sealed class SimulatedRing
         gossip.Facts = gossip.Facts with { Zone = $"z{_places.Below(Story.Zones)}", Place = _places.Below(3) };
         gossip.ClockIsOff = Story.Skew * ((2 * _places.Unit()) - 1);
         var server = new SimulatedServer(gossip.Name, disk, _world, Plant.Server);
+        server.Committing = transaction => Checks.Committing(server, transaction);
         server.Committed = (transaction, isNew) => Checks.Committed(server, transaction, isNew);
         server.Pointed = source => Checks.Pointed(server, source);
         server.DiskReplaced = before => Checks.DiskReplaced(server, before);

@@ -7,8 +7,8 @@ using Connect.Simulator.Network;
 namespace Connect.Simulator.Servers;
 
 /// <summary>
-/// The replica side of a server. The receiver connects to the source, asks for everything this server does not know, and puts what comes
-/// into the relay log, in the order of the source's log. The applier commits it from there, one after the other. Both engines:
+/// One replication channel of a server. The receiver connects to the source, asks for everything this server does not know, and puts
+/// what comes into the relay log, in the order of the source's log. The applier commits it from there, one after the other. Both engines:
 /// <list type="bullet">
 /// <item>skip what they know, and what they wrote themselves (by server id);</item>
 /// <item>are refused by a source with their own id, by one that purged what they lack, and on MySQL by one that knows less of its own
@@ -17,7 +17,8 @@ namespace Connect.Simulator.Servers;
 /// something twice a second);</item>
 /// <item>receive nothing more after a large packet that is lost, as with TCP;</item>
 /// <item>lose the relay log, and nothing else, with the process;</item>
-/// <item>stop the applier at a transaction that they cannot apply, each time that they are started.</item>
+/// <item>stop the applier at a transaction that they cannot apply, each time that they are started;</item>
+/// <item>let a channel wait while the other one applies the same transaction; MariaDB, any transaction of the same origin.</item>
 /// </list>
 /// </summary>
 internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBugs bugs)
@@ -34,7 +35,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
     private bool _receiving;
     private bool _applying;
     private bool _connected;
-    private bool _busy;
+    private Transaction? _current; // what the applier is at
     private string? _error;
     private bool _failsNext;
     private Transaction? _cannotApply;
@@ -43,6 +44,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
     private int _link; // counts connections and attempts: what belongs to an older one is void
     private int _run; // counts runs of the applier
     private int _cursor; // the next entry of the source's log to be sent
+    private int _askedAt; // the length of the source's log when this connection was made
     private int _flight; // counts retransmissions: what was under way before is void
     private TimeSpan _lastArrival;
     private TimeSpan _heard;
@@ -50,7 +52,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
     private Transaction? _lastReceived;
     private bool _stuck;
 
-    /// <summary>What a transaction takes to apply, without its flush.</summary>
+    /// <summary>What a transaction takes to apply, without its flush. That of the first channel holds for both.</summary>
     public TimeSpan ApplyTakes { get; set; } = UsualApply;
 
     /// <summary>What it applies.</summary>
@@ -82,7 +84,11 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
                 ReadUpTo = _readAt.Ticks.ToString("D19", CultureInfo.InvariantCulture),
             };
 
-    private string? Error => _failed ? $"cannot apply {_cannotApply}" : _error;
+    private string? Error => _failed ? $"cannot apply {own.Replica._cannotApply}" : _error;
+
+    private bool IsSecond => this == own.Second;
+
+    private ReplicaThreads Other => IsSecond ? own.Replica : own.Second;
 
     /// <summary>What is in the relay log and not applied yet.</summary>
     public GtidSet Received => _relay.Aggregate(GtidSet.Empty(own.Identity.Engine), (set, t) => set.Union(own.PositionOf(t)));
@@ -105,8 +111,9 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
     public void StopApplier()
     {
         _run++;
-        (_applying, _busy) = (false, false);
+        (_applying, _current) = (false, null);
         Drained();
+        Other.Apply();
     }
 
     /// <summary>CHANGE REPLICATION SOURCE TO: both threads are stopped, relay logs are thrown away.</summary>
@@ -115,7 +122,8 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
         _relay.Clear();
         _lastReceived = null;
         (Source, _error, _failed) = (source, null, false);
-        own.Pointed?.Invoke(source);
+        if (!IsSecond)
+            own.Pointed?.Invoke(source);
     }
 
     /// <summary>START REPLICA.</summary>
@@ -213,6 +221,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
                         TimeSpan.Zero
                     );
                     _flight++;
+                    _askedAt = source.Disk.Log.Count;
                     source.Replicas.Add(this);
                     Pump();
                     Listen(link);
@@ -276,7 +285,11 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
         for (; _cursor < source.Disk.Log.Count; _cursor++)
         {
             var next = source.Disk.Log[_cursor];
-            if (next.ServerId == own.Identity.ServerId || Knows(next))
+            // A source does not learn what the other channel brings.
+            var isSentTwice = Other.Source is not null && _cursor >= _askedAt;
+            if (next.ServerId == own.Identity.ServerId || (Knows(next) && !isSentTwice))
+                continue;
+            if (IsSecond && bugs.SecondOvertakes && next.IsLarge)
                 continue;
             _stuck = next.IsLarge && world.DropsLarge(source.Name, own.Name);
             if (_stuck)
@@ -314,7 +327,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
 
     private void Apply()
     {
-        if (!_applying || _busy || own.Power != Power.On)
+        if (!_applying || _current is not null || own.Power != Power.On)
             return;
         while (_relay.TryPeek(out var known) && Knows(known))
             _relay.Dequeue();
@@ -323,26 +336,36 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
             Drained();
             return;
         }
-        if (_failsNext)
-            (_failsNext, _cannotApply) = (false, next);
-        if (next == _cannotApply)
+        if (MustWaitWith(next))
+            return;
+        var first = own.Replica;
+        if (first._failsNext)
+            (first._failsNext, first._cannotApply) = (false, next);
+        if (next == first._cannotApply)
         {
             (_applying, _failed) = (false, true);
             Drained();
             return;
         }
-        _busy = true;
+        _current = next;
         var run = _run;
-        world.After(ApplyTakes + own.CommitTakes, () => own.WhenUnlocked(() =>
+        world.After(first.ApplyTakes + own.CommitTakes, () => own.WhenUnlocked(() =>
             {
                 if (run != _run)
                     return;
-                _busy = false;
+                _current = null;
                 _relay.Dequeue();
-                own.Commit(next);
+                own.Commit(IsSecond && bugs.SecondFilters && next.IsLarge ? next with { Deletes = true } : next);
+                Other.Apply();
                 Apply();
             }));
     }
+
+    private bool MustWaitWith(in Transaction next) =>
+        !bugs.ChannelsDoNotWait
+        && Other._current is { } owned
+        && owned.Origin == next.Origin
+        && (own.Identity.Engine == Engine.MariaDB || owned.Number == next.Number);
 
     private bool Knows(in Transaction transaction) => !bugs.ExecutesDuplicates && own.Disk.Knows(transaction);
 

@@ -14,4 +14,13 @@ internal sealed record ServerBugs
 
     /// <summary>A replica executes transactions again that it already has.</summary>
     public bool ExecutesDuplicates { get; init; }
+
+    /// <summary>A channel does not wait for a transaction that the other one is applying.</summary>
+    public bool ChannelsDoNotWait { get; init; }
+
+    /// <summary>The second channel does not receive large transactions, and goes on with the next ones.</summary>
+    public bool SecondOvertakes { get; init; }
+
+    /// <summary>The second channel commits the GTIDs of large transactions without their rows, as a filter would.</summary>
+    public bool SecondFilters { get; init; }
 }

@@ -23,6 +23,7 @@ internal sealed class SimulatedServer
         (Name, World, Address) = (name, world, new(name, 3306));
         Disk = disk;
         Replica = new(this, world, bugs);
+        Second = new(this, world, bugs);
         (_countsReceived, _beginsOpen) = (bugs.CountsReceived, bugs.BeginsOpen);
     }
 
@@ -35,6 +36,9 @@ internal sealed class SimulatedServer
     public ServerDisk Disk { get; private set; }
 
     public ReplicaThreads Replica { get; }
+
+    /// <summary>The channel of <see cref="ISecondSource"/>.</summary>
+    public ReplicaThreads Second { get; }
 
     public ServerIdentity Identity => Disk.Identity;
 
@@ -60,6 +64,9 @@ internal sealed class SimulatedServer
 
     /// <summary>Told of each start.</summary>
     public Action? Started { get; set; }
+
+    /// <summary>Told of each transaction just before it is committed here.</summary>
+    public Action<Transaction>? Committing { get; set; }
 
     /// <summary>Told of each transaction that is committed here: itself, and whether its row is new here.</summary>
     public Action<Transaction, bool>? Committed { get; set; }
@@ -108,6 +115,7 @@ internal sealed class SimulatedServer
         Open = false;
         Power = how;
         Replica.Crash();
+        Second.Crash();
         _frozen.Clear();
         _locked.Clear();
         _waiting.Clear();
@@ -146,6 +154,7 @@ internal sealed class SimulatedServer
         foreach (var action in waiting)
             WhenAwake(action);
         Replica.Wake();
+        Second.Wake();
         foreach (var replica in Replicas.ToArray())
             replica.Pump();
     }
@@ -191,6 +200,7 @@ internal sealed class SimulatedServer
         var before = Disk;
         (Disk, LogsChangedAt) = (disk, World.Now);
         Replica.Reset();
+        Second.Reset();
         DiskReplaced?.Invoke(before);
     }
 
@@ -200,6 +210,7 @@ internal sealed class SimulatedServer
     public void StandAt(GtidSet position)
     {
         Replica.Reset();
+        Second.Reset();
         (Disk, LogsChangedAt) = (Disk.StandingAt(position), World.Now);
         Life++;
         foreach (var replica in Replicas.ToArray())
@@ -247,6 +258,7 @@ internal sealed class SimulatedServer
     /// <summary>It is on the disk, and visible.</summary>
     public void Commit(in Transaction transaction)
     {
+        Committing?.Invoke(transaction);
         var isNew = Disk.Commit(transaction);
         Committed?.Invoke(transaction, isNew);
         AnswerWaits();

@@ -14,6 +14,9 @@ internal abstract class Checker(string rule)
     /// <summary>The first violation; null if there is none.</summary>
     public Violation? Found { get; private set; }
 
+    /// <summary>A server is about to commit a transaction.</summary>
+    public virtual void Committing(SimulatedServer server, in Transaction transaction) { }
+
     /// <summary>A server has committed a transaction.</summary>
     /// <param name="server">The server.</param>
     /// <param name="transaction">The transaction.</param>

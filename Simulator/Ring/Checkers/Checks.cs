@@ -23,6 +23,8 @@ internal sealed class Checks
             new AnotherZoneHasEachPost(ring, story),
             new RingAvoidsAWrongMtu(ring, story),
             new DeletedRowsStayAway(ring, story),
+            new TransactionsKeepTheirOrder(),
+            new SecondSourcesRun(ring, story),
         ];
 
     /// <summary>The first violation.</summary>
@@ -30,6 +32,12 @@ internal sealed class Checks
 
     /// <summary>Records that something expected did not happen.</summary>
     public void Fail(string rule, string what) => Found ??= new(rule, what);
+
+    public void Committing(SimulatedServer server, in Transaction transaction)
+    {
+        foreach (var checker in _all)
+            checker.Committing(server, transaction);
+    }
 
     public void Committed(SimulatedServer server, in Transaction transaction, bool isNew)
     {

@@ -100,7 +100,7 @@ internal static class PlantedBugs
         // Positions.
         new("position-not-merged", "a replica continues with the next transaction of its new source and skips missing ones")
         {
-            FoundBy = ["ring-open", "divergence", "served-too-early"],
+            FoundBy = ["out-of-order", "ring-open", "divergence", "served-too-early"],
             Within = 5,
             Server = new() { BeginsAtTheEnd = true },
         },
@@ -123,6 +123,28 @@ internal static class PlantedBugs
             Within = 3,
             Draw = OldBackup,
             MissesLostTail = true,
+        },
+        // The second source.
+        new("channels-do-not-wait", "two channels apply the same transaction at the same time")
+        {
+            FoundBy = ["applied-twice"],
+            Within = 1,
+            Draw = TwoSources,
+            Server = new() { ChannelsDoNotWait = true },
+        },
+        new("second-source-overtakes", "the second channel leaves large transactions to the first, and applies later ones")
+        {
+            FoundBy = ["out-of-order"],
+            Within = 1,
+            Draw = TwoSources,
+            Server = new() { SecondOvertakes = true },
+        },
+        new("second-source-filters", "the second channel counts large transactions as executed without their rows")
+        {
+            FoundBy = ["divergence"],
+            Within = 1,
+            Draw = TwoSources,
+            Server = new() { SecondFilters = true },
         },
         // Serving and leaving.
         new("serves-at-once", "a node serves before it has caught up")
@@ -220,6 +242,9 @@ internal static class PlantedBugs
             "nodes 4; post-every 0.050; lasts 16; at 3 isolate n3 for 5; at 3 isolate n4 for 5; at 5 kill-node n3; at 5 kill-node n4; "
                 + "at 10 recover n3; at 10 recover n4"
         );
+
+    private static Story TwoSources(ulong seed) =>
+        Told(seed, "nodes 3; second-source yes; post-every 0.050; lasts 10; at 4 freeze-server n2 for 0.900; at 6 slow-apply n3 for 1");
 
     private static Story OldBackup(ulong seed) =>
         Told(seed, "nodes 3; post-every 0.050; lasts 16; at 3 restore-backup n2 for 4; at 8 recover n2");

@@ -48,6 +48,9 @@ internal sealed record Story
     /// <summary>What a node does that does not see a majority.</summary>
     public MinorityPolicy Minority { get; init; } = MinorityPolicy.Writable;
 
+    /// <summary>Each node also replicates from the source of its source.</summary>
+    public bool SecondSource { get; init; }
+
     /// <summary>The faults, sorted by time.</summary>
     public ImmutableArray<Fault> Faults { get; init; } = [];
 

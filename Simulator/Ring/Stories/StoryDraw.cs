@@ -278,6 +278,7 @@ internal static class StoryDraw
         yield return s => s with { Skew = TimeSpan.Zero };
         yield return s => s with { Acknowledge = plain.Acknowledge };
         yield return s => s with { Minority = plain.Minority };
+        yield return s => s with { SecondSource = false };
         yield return s => s with { PostEvery = TimeSpan.FromSeconds(1) };
     }
 

@@ -36,6 +36,7 @@ internal static class StoryText
                 $"post-every {Seconds(story.PostEvery)}",
                 $"acknowledge {story.Acknowledge}",
                 $"minority {story.Minority}",
+                .. story.SecondSource ? ["second-source yes"] : Array.Empty<string>(),
                 .. story.Faults.Select(fault => fault.ToString()),
             ]
         );
@@ -89,6 +90,7 @@ internal static class StoryText
             "minority" => story with { Minority = Enum.Parse<MinorityPolicy>(value, ignoreCase: true) },
             "duplicates" => story with { Duplicates = double.Parse(value, Plain) },
             "uneven-links" => story with { UnevenLinks = value == "yes" },
+            "second-source" => story with { SecondSource = value == "yes" },
             "zones" => story with { Zones = int.Parse(value, Plain) },
             "skew" => story with { Skew = ReadSeconds(value) },
             "lasts" => story with { Lasts = ReadSeconds(value) },
