@@ -53,8 +53,8 @@ internal static class FigureLoad
             output.WriteLine($"The result is not valid: {reason}.");
         LoadVerb.WriteMissed(output, report.Verdicts);
         output.WriteLine(
-            $"{result.Runs.Sum(r => r.Result.Ledger?.Acknowledged ?? 0)} posts acknowledged, "
-                + $"{result.Runs.Sum(r => r.Result.Ledger?.Lost.Count ?? 0)} missing."
+            $"{result.Loads.Sum(r => r.Result.Ledger?.Acknowledged ?? 0)} posts acknowledged, "
+                + $"{result.Loads.Sum(r => r.Result.Ledger?.Lost.Count ?? 0)} missing."
         );
         output.WriteLine($"Report: {page}");
         output.WriteLine($"Pictures and summary: {Path.Combine(folder, report.Name)}");

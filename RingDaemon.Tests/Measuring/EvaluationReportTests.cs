@@ -82,7 +82,27 @@ public sealed class EvaluationReportTests : IDisposable
     {
         var report = Report([Run(Figure.All[0], 1) with { Sql = new([new(150, 0.1, "Too many connections")], null) }]);
         Assert.False(report.Passed);
-        Assert.Equal("not measured", report.Values[0].Measured);
+        Assert.Equal("not measured", report.Values.Single(v => v.Name == "SQL: 100 queries of each of 150 clients").Measured);
+    }
+
+    [Fact]
+    public void Unthrottled_values_come_first_their_failures_count_and_extrapolated_values_say_so()
+    {
+        var run = Run(Figure.All[0], 1);
+        var report = Report([
+            run with
+            {
+                Unthrottled = run with { Sql = new([new(150, 0.5, null), new(250, 1, "Lost connection")], null) },
+            },
+        ]);
+        Assert.Equal(
+            [
+                ("SQL: 100 queries of each of 150 clients, unthrottled", "0.5 s"),
+                ("HTTP: 100 requests of each of 150 clients, average, unthrottled (extrapolated)", "15 s"),
+            ],
+            report.Values.Take(2).Select(v => (v.Label, v.Measured))
+        );
+        Assert.False(report.Passed);
     }
 
     [Fact]

@@ -8,9 +8,13 @@ namespace Connect.LoadTests.Evaluation;
 /// <param name="Measured">With its unit.</param>
 public sealed record ComparedValue(string Figure, string Name, string Reported, string Measured)
 {
+    /// <inheritdoc cref="ReportedValue.IsExtrapolated"/>
+    public bool IsExtrapolated { get; init; }
+
     /// <summary>The name, after the kind of load.</summary>
     [JsonIgnore]
-    public string Label => Name.StartsWith("SQL: ", StringComparison.Ordinal) ? Name : $"HTTP: {Name}";
+    public string Label =>
+        (Name.StartsWith("SQL: ", StringComparison.Ordinal) ? Name : $"HTTP: {Name}") + (IsExtrapolated ? " (extrapolated)" : "");
 }
 
 /// <summary>The figures of the report of 2012 beside ours: a page, its values as JSON, pictures and a summary.</summary>
@@ -30,17 +34,18 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
             For figures 7 to 13, the report sent SQL with mysqlslap. Values that begin with "SQL" repeat this on the ring's database
             servers: every second query inserts a row, which is replicated, and the others read one. "HTTP" means
             requests to the board, which are much more work: every second one (figure 14: every tenth) is a post that waits for its copy,
-            and the others are pages. No request is repeated by its client.
+            and the others are pages. No request is repeated by its client. The time for 100 requests is extrapolated from the mean
+            latency of each client in a shorter run.
             {Result.WithoutSql}
             """.TrimEnd();
 
-    public IReadOnlyList<Refusal> Refusals => [.. Result.WarmUpRefusals, .. Result.Runs.SelectMany(run => run.Refusals)];
+    public IReadOnlyList<Refusal> Refusals => [.. Result.WarmUpRefusals, .. Result.Loads.SelectMany(run => run.Refusals)];
 
     /// <summary>The worst value of all loads for each target.</summary>
     public IReadOnlyList<Verdict> Verdicts =>
         [
             .. Result
-                .Runs.SelectMany(run => run.Result.Verdicts)
+                .Loads.SelectMany(run => run.Result.Verdicts)
                 .GroupBy(v => v.Target)
                 .Select(g => new Verdict(g.Key, g.First().Limit, g.All(v => v.Measured is not null) ? g.Max(v => v.Measured) : null)),
             new(RefusalTarget, 0, Refusals.Sum(r => r.Count)),
@@ -49,7 +54,7 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
     /// <summary>Reasons why the results are not valid; empty if they are.</summary>
     public IReadOnlyList<string> Void =>
         [
-            .. Result.Runs.SelectMany(run => run.Result.Void.Select(reason => $"{run.Figure}: {reason}")),
+            .. Result.Loads.SelectMany(run => run.Result.Void.Select(reason => $"{run.Figure}: {reason}")),
             .. Result.Fault is { } fault ? (string[])[$"not everything was measured: {fault.TrimEnd('.')}"] : [],
         ];
 
@@ -77,7 +82,7 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
         $"{Method}\n\n"
         + MarkdownTable.Of(Values, "figure | value | report of 2012 | here", Row)
         + $"\nRefused or failed while all nodes were up: {Refusals.Sum(r => r.Count):#,0} of "
-        + $"{Result.Runs.Sum(run => run.Result.Load.Samples.Count):#,0} requests.\n"
+        + $"{Result.Loads.Sum(run => run.Result.Load.Samples.Count):#,0} requests.\n"
         + string.Concat(Figures.SelectMany(PicturesOf).Select(picture => $"\n![{picture.Title}]({picture.FileName})\n"));
 
     public IEnumerable<ComparedValue> ValuesOf(Figure figure)
@@ -87,7 +92,7 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
         {
             var measured = runs.Count > 0 ? value.Measure(runs) : double.NaN;
             var text = double.IsFinite(measured) ? $"{measured:0.##} {value.Unit}".TrimEnd() : "not measured";
-            yield return new(figure.Name, value.Name, value.Reported, text);
+            yield return new(figure.Name, value.Name, value.Reported, text) { IsExtrapolated = value.IsExtrapolated };
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Net.Sockets;
+using System.Text.Json.Serialization;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.LoadTests.Scenarios;
@@ -13,6 +14,10 @@ namespace Connect.LoadTests.Evaluation;
 /// <param name="Stopped">True if the run was stopped before its end.</param>
 public sealed record EvaluationResult(IReadOnlyList<FigureRun> Runs, string Processors, string? Fault, bool Stopped)
 {
+    /// <summary>The runs together with their unthrottled ones.</summary>
+    [JsonIgnore]
+    public IEnumerable<FigureRun> Loads => Runs.Select(run => run.Unthrottled).OfType<FigureRun>().Concat(Runs);
+
     /// <summary>Why no SQL was sent, as sentences for the report; null if it was, or if no figure has any.</summary>
     public string? WithoutSql { get; init; }
 
@@ -67,8 +72,12 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
                 foreach (var figure in figures.Where(f => f.Rings.Contains(nodes)).OrderBy(f => f.StopsNode))
                 {
                     await output.WriteLineAsync($"{figure.Name}: {figure.Description}");
-                    var length = during * figure.Length / figures.Sum(f => f.Length) / figure.Rings.Count;
-                    runs.Add(await MeasureAsync(figure, ring, shares, length, stop));
+                    var length =
+                        during * figure.Length / figures.Sum(f => f.AlsoUnthrottled ? 2 * f.Length : f.Length) / figure.Rings.Count;
+                    var unthrottled = figure.AlsoUnthrottled ? await MeasureAsync(figure, ring, shares: null, length, stop) : null;
+                    if (unthrottled is not null && slap is not null)
+                        unthrottled = unthrottled with { Sql = await SqlRun.RunAsync(slap, figure, ring, shares: null, stop) };
+                    runs.Add(await MeasureAsync(figure, ring, shares, length, stop) with { Unthrottled = unthrottled });
                     if (!figure.SendsSql || slap is null)
                         continue;
                     await output.WriteLineAsync($"{figure.Name}: the same clients send SQL with {slap.Path}.");
@@ -146,7 +155,7 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
     private async Task<FigureRun> MeasureAsync(
         Figure figure,
         RingUnderTest ring,
-        ProcessorShares shares,
+        ProcessorShares? shares,
         TimeSpan length,
         CancellationToken stop
     )
@@ -165,13 +174,13 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
             stop,
             async load =>
             {
-                shares.Limit(ring);
+                shares?.Limit(ring);
                 if (figure.ComparesServers)
                     checksums = await ServerChecksums.RunAsync(ring, load);
                 if (figure.StopsNode)
                     failure = await NodeFailure.RunAsync(ring, length / 3, load);
                 await load;
-                shares.Lift();
+                shares?.Lift();
                 if (figure.StopsNode) // The posts are compared on all nodes.
                     await ConnectAsync(CancellationToken.None, "start", NodeFailure.Victim);
             }

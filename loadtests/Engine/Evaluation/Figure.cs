@@ -6,7 +6,11 @@ namespace Connect.LoadTests.Evaluation;
 /// <param name="Reported">What the report says.</param>
 /// <param name="Unit">The unit of the measured value.</param>
 /// <param name="Measure">Gets at least one run. NaN if there is no such value, for example because the run was stopped.</param>
-public sealed record ReportedValue(string Name, string Reported, string Unit, Func<IReadOnlyList<FigureRun>, double> Measure);
+public sealed record ReportedValue(string Name, string Reported, string Unit, Func<IReadOnlyList<FigureRun>, double> Measure)
+{
+    /// <summary>True if it is computed from a shorter run.</summary>
+    public bool IsExtrapolated { get; init; }
+}
 
 /// <summary>A scenario that repeats one or several figures of the report "Connect: A Distributed Message Board" (2012).</summary>
 /// <param name="Name">The name on the command line.</param>
@@ -27,17 +31,14 @@ public sealed record Figure(string Name, string Description)
             Clients = Growing,
             Length = 3,
             Numbers = [7],
+            AlsoUnthrottled = true,
             SendsSql = true,
             Charts = runs =>
                 [
                     .. FigureCharts.HundredQueries("Figure 7, one node", runs[0], (150, 23.43)),
                     .. FigureCharts.HundredRequests("Figure 7, one node", runs[0]),
                 ],
-            Values =
-            [
-                new("SQL: 100 queries of each of 150 clients", "23.43 s", "s", runs => runs[0].Sql?.Seconds(150) ?? double.NaN),
-                new("100 requests of each of 150 clients, average", "23.43 s", "s", runs => runs[0].HundredRequests(150)[0]),
-            ],
+            Values = TimesOf(150, "23.43 s"),
         },
         new("figure-8", "50 to 350 clients use three nodes.")
         {
@@ -46,17 +47,14 @@ public sealed record Figure(string Name, string Description)
             Clients = Growing,
             Length = 3,
             Numbers = [8],
+            AlsoUnthrottled = true,
             SendsSql = true,
             Charts = runs =>
                 [
                     .. FigureCharts.HundredQueries("Figure 8, three nodes", runs[0], (350, 2.6)),
                     .. FigureCharts.HundredRequests("Figure 8, three nodes", runs[0]),
                 ],
-            Values =
-            [
-                new("SQL: 100 queries of each of 350 clients", "2.6 s", "s", runs => runs[0].Sql?.Seconds(350) ?? double.NaN),
-                new("100 requests of each of 350 clients, average", "2.6 s", "s", runs => runs[0].HundredRequests(350)[0]),
-            ],
+            Values = TimesOf(350, "2.6 s"),
         },
         new("figure-9-12", "1,050 clients use three nodes, and one node fails after a third of the time.")
         {
@@ -141,6 +139,9 @@ public sealed record Figure(string Name, string Description)
     /// only knows HTTP.</summary>
     public bool SendsSql { get; init; }
 
+    /// <summary>True if it is first measured without <see cref="ProcessorShares"/>, because the report has a time in seconds.</summary>
+    public bool AlsoUnthrottled { get; init; }
+
     /// <summary>True if a node is killed during the load (<see cref="NodeFailure"/>).</summary>
     public bool StopsNode { get; init; }
 
@@ -155,6 +156,21 @@ public sealed record Figure(string Name, string Description)
     /// <summary>The figures that a scenario runs; none if the name is that of another scenario.</summary>
     public static IReadOnlyList<Figure> Find(string scenario) =>
         scenario == Everything ? All : [.. All.Where(figure => figure.Name == scenario)];
+
+    private static ReportedValue[] TimesOf(int clients, string reported)
+    {
+        var (queries, requests) = ($"SQL: 100 queries of each of {clients} clients", $"100 requests of each of {clients} clients, average");
+        return
+        [
+            new($"{queries}, unthrottled", reported, "s", runs => runs[0].Unthrottled?.Sql?.Seconds(clients) ?? double.NaN),
+            new($"{requests}, unthrottled", reported, "s", runs => runs[0].Unthrottled?.HundredRequests(clients)[0] ?? double.NaN)
+            {
+                IsExtrapolated = true,
+            },
+            new(queries, reported, "s", runs => runs[0].Sql?.Seconds(clients) ?? double.NaN),
+            new(requests, reported, "s", runs => runs[0].HundredRequests(clients)[0]) { IsExtrapolated = true },
+        ];
+    }
 
     private static ServerChecksums? OfSql(IReadOnlyList<FigureRun> runs) => runs[0].Sql?.Checksums;
 

@@ -27,7 +27,7 @@ internal static class FigureCharts
 
     public static IEnumerable<TimeChart> HundredRequests(string title, FigureRun run) =>
         Of(
-            $"{title}, HTTP: seconds for 100 requests of each client, by number of clients",
+            $"{title}, HTTP: seconds for 100 requests of each client (extrapolated), by number of clients",
             "",
             ["average", "fastest client", "slowest client"],
             run.Clients.Select(clients => (clients, run.HundredRequests(clients)))

@@ -34,6 +34,9 @@ public sealed record FigureRun(
     /// <summary>The same figure with the report's own work; null if it was not measured.</summary>
     public SqlRun? Sql { get; init; }
 
+    /// <summary>The same figure without limits for the nodes' processor time; null if it was not measured.</summary>
+    public FigureRun? Unthrottled { get; init; }
+
     /// <summary>What was refused or failed while all nodes were up. A failed run of SQL counts once, because it ends at once.</summary>
     public IReadOnlyList<Refusal> Refusals =>
         [

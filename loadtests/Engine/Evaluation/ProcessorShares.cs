@@ -46,7 +46,7 @@ public sealed class ProcessorShares(int port) : IDisposable
             }
             Note =
                 $"Of the machine's processor time, each node got {Share} % for HTTP, and each server {ServerShare} % for SQL, so more "
-                + "nodes had more capacity.";
+                + "nodes had more capacity. Only the values that are called unthrottled had no such limit.";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -36,22 +36,22 @@ public sealed record SqlRun(IReadOnlyList<SqlStep> Steps, ServerChecksums? Check
         SlapProgram slap,
         Figure figure,
         RingUnderTest ring,
-        ProcessorShares shares,
+        ProcessorShares? shares,
         CancellationToken cancel
     )
     {
-        var table = "slap_" + figure.Name.Replace('-', '_');
+        var table = "slap_" + figure.Name.Replace('-', '_') + (shares is null ? "_unthrottled" : "");
         await PrepareAsync(ring, table, cancel);
         var (steps, rows) = (new List<SqlStep>(), 0L);
         ServerChecksums? checksums = null;
         foreach (var clients in figure.Clients.Where((_, step) => step % EveryStep == 0))
         {
-            shares.LimitServers(ring);
+            shares?.LimitServers(ring);
             var load = StepAsync(slap, ring, table, clients, cancel);
             if (figure.ComparesServers)
                 checksums = await ServerChecksums.RunAsync(ring, load, table, ChecksumPause);
             var step = await load;
-            shares.Lift();
+            shares?.Lift();
             // The next step must not begin while servers still apply the rows of this one.
             rows += clients * SlapProgram.Queries / 2;
             steps.Add(step with { Error = step.Error ?? await WaitForRowsAsync(ring, table, rows, cancel) });
