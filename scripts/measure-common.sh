@@ -18,7 +18,7 @@ measure() {
   dotnet "$root/artifacts/bin/LoadTests/release/Connect.LoadTests.dll" "$@"
 }
 
-# Installs wrk, sysbench, Galera and the other programs that only measurements need.
+# Installs wrk, Galera and the other programs that only measurements need.
 get_tools() {
   "$root/scripts/setup" --measure >&2
 }

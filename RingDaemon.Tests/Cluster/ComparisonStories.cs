@@ -4,6 +4,7 @@ using Connect.LoadTests.OtherSystems.Comparison;
 using Connect.LoadTests.Performance.Burst;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
+using Dapper;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
@@ -63,6 +64,36 @@ public sealed class ComparisonStories
 
         await link.CutAsync(1, Cancel);
         await Assert.ThrowsAsync<MeasurementException>(() => cluster.Network.PingAsync(seconds: 1, Cancel));
+    }
+
+    [Theory]
+    [InlineData("mariadb")]
+    [InlineData("mysql")]
+    public async Task The_light_client_knows_each_row_that_a_server_has_accepted(string name)
+    {
+        using var place = new RingPlace(Engine.MariaDB);
+        await using var cluster = ComparedSystem.All.Single(s => s.Name == name).Create(place.Port);
+        await cluster.StartAsync(Cancel);
+        var turn = await cluster.LoadAsync(clients: 4, seconds: 1, Cancel);
+        using var database = cluster.Nodes[0].OpenDatabase();
+        var rows = await database.RunAsync(c => c.ExecuteScalar<int>("SELECT COUNT(*) FROM post"), TimeSpan.FromMinutes(2), Cancel);
+        Assert.Equal((rows, 0, 0), (turn.Log.Accepted.Count(), turn.Log.NotAccepted, turn.Lost));
+    }
+
+    [Fact]
+    public async Task A_filled_ring_with_a_second_source_takes_posts_of_the_light_client_and_replies_by_form()
+    {
+        using var place = new RingPlace(Engine.MariaDB);
+        await using var cluster = new ConnectCluster(Engine.MariaDB, place.Port) { SecondSource = true };
+        await cluster.StartAsync(Cancel);
+        await cluster.FillAsync(1000, Cancel);
+        var turn = await cluster.LoadAsync(clients: 6, seconds: 3, Cancel);
+        Assert.Equal((0, 0), (turn.Log.Unanswered, turn.Lost));
+        Assert.NotNull(turn.SearchSeconds);
+
+        var before = await cluster.Ring.Nodes[0].CountAsync("post", Cancel);
+        Assert.Equal(3 * FormReplies.Replies, (await FormReplies.RunAsync(cluster.Ring, Cancel)).Count);
+        Assert.Equal(before + 1 + (3 * (FormReplies.Replies + 1)), await cluster.Ring.Nodes[0].CountAsync("post", Cancel));
     }
 
     [Fact]

@@ -3,7 +3,6 @@ using Connect.LoadTests.Failures.Failover;
 using Connect.LoadTests.Harness;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.OtherSystems.Comparison;
-using Connect.LoadTests.Ring;
 
 namespace Connect.RingDaemon.Tests.Measuring;
 
@@ -107,27 +106,59 @@ public sealed class ComparisonTests
     [Fact]
     public void Only_accepted_writes_between_the_lead_in_and_the_end_of_a_turn_count()
     {
-        var log = ClientLog.Parse(
-            "wrk",
-            $"""
-            Running 3s test
-            write 7000000 7900000 {Guid.NewGuid()}
-            write 7900000 8100000 {Guid.NewGuid():N}
-            write 8100000 8300000 -
-            write 8300000 10000000 {Guid.NewGuid()}
-            done 0.030 2
-            """
-        );
+        ClientWrite[] writes =
+        [
+            new(0, 0.9, Guid.NewGuid()),
+            new(0.9, 1.1, Guid.NewGuid()),
+            new(1.1, 1.3, null),
+            new(1.3, 3, Guid.NewGuid()),
+        ];
+        var log = new ClientLog(writes, Unanswered: 2, ProcessorSeconds: 0.03);
         var throughput = Throughput.Of([new(log, CatchUpSeconds: 0.1, SearchSeconds: 9, Lost: 0)], seconds: 2);
         Assert.Equal((0.5, 3, 0.25), (throughput.Rate, throughput.NotAccepted, throughput.RateWithSearch));
         Assert.Equal(200, throughput.Latency.Max, precision: 3);
     }
 
     [Theory]
-    [InlineData("FATAL: no connection")]
-    [InlineData("write 1 2 -\nFATAL: no connection\ndone 0.1 0")]
-    public void A_client_that_fails_gives_no_rate_but_its_message(string output) =>
-        Assert.Contains("FATAL: no connection", Assert.Throws<MeasurementException>(() => ClientLog.Parse("sysbench", output)).Message);
+    [InlineData(3, 0.4)]
+    [InlineData(0, 1)]
+    public void The_slowest_five_seconds_of_the_worst_turn_are_divided_by_the_median(int idleSeconds, double steadiness)
+    {
+        var throughput = Throughput.Of([Turn(0), Turn(idleSeconds)], seconds: 60);
+        Assert.Equal(steadiness, throughput.Steadiness);
+        var report = Report(new SystemNumbers("connect", "Connect", [new("10.11", throughput, null, null, 100, 0)]));
+        Assert.Equal(steadiness >= 0.7, report.Verdicts().All(v => v.Passed));
+
+        static LoadTurn Turn(int idle) =>
+            new(
+                new([.. Times(0, 19).Concat(Times(19 + idle, 61)).Select(at => new ClientWrite(at, at, Guid.NewGuid()))], 0, 0),
+                0,
+                null,
+                0
+            );
+    }
+
+    [Fact]
+    public void The_deferred_work_of_both_systems_counts_in_their_ratio()
+    {
+        var log = new ClientLog([new(0, 1, Guid.NewGuid()), new(1, 2, Guid.NewGuid())], 0, 0);
+        SystemNumbers Loaded(string name, double? search) =>
+            new(name, name, [new("10.11", Throughput.Of([new(log, CatchUpSeconds: 2, search, 0)], 1), null, null, 2, 0)]);
+        Assert.Contains("deferred work ÷ Galera's | 1.00 | 0.50 |", Report(Loaded("galera", null), Loaded("connect", 6)).Body(null));
+    }
+
+    [Theory]
+    [InlineData(25, true)]
+    [InlineData(26, false)]
+    public void A_newcomer_may_wait_a_quarter_longer_than_a_moderator(double wait, bool passes)
+    {
+        var waits = new Dictionary<string, Summary>
+        {
+            [FormReplies.Moderator] = Summary.Of([20]),
+            [FormReplies.Newcomer] = Summary.Of([wait]),
+        };
+        Assert.Equal(passes, Assert.Single(Report(new SystemNumbers("connect", "Connect", []) { Replies = waits }).Verdicts()).Passed);
+    }
 
     [Fact]
     public void A_system_that_could_not_be_measured_has_no_ratio_and_no_line()

@@ -13,12 +13,13 @@ internal static class CatchUpVerb
             "catch-up",
             "Measures how fast a node catches up after a downtime while users continue to post.",
             Site.Ring(),
-            [victim, away, rate],
+            [victim, away, rate, Options.SecondSource()],
             async (run, cancel) =>
             {
                 var options = new CatchUpOptions(run.Get(victim), TimeSpan.FromMinutes(run.Get(away)), run.Get(rate));
                 var numbers = await new CatchUpRun(run.Ring, options, Console.Out).RunAsync(cancel);
-                var title = $"Catching up after {run.Get(away):0.#} minutes of downtime, {run.Server}";
+                var second = run.Ring.Nodes[0].Settings.Database.SecondSource ? ", with a second source" : "";
+                var title = $"Catching up after {run.Get(away):0.#} minutes of downtime, {run.Server}{second}";
                 return new(title, numbers, numbers.Body(), numbers.Verdicts, numbers.Void);
             }
         );

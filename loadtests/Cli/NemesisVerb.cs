@@ -26,7 +26,7 @@ internal static class NemesisVerb
             "nemesis",
             "Causes random faults in a ring of real servers under load and stops at the first violation (docs/nemesis.md).",
             Site.Own(engine, Options.RingSize(), Options.Port(), data),
-            [minutes, seed, only, except, first, faults, rate, keepGoing, list, sum],
+            [minutes, seed, only, except, first, faults, rate, keepGoing, Options.SecondSource(), list, sum],
             async (run, cancel) =>
             {
                 if (run.Get(list))
@@ -52,6 +52,7 @@ internal static class NemesisVerb
                 MaxFaults = run.Get(faults),
                 Rate = run.Get(rate),
                 KeepsGoing = run.Get(keepGoing),
+                SecondSource = run.SecondSource,
             };
             foreach (var server in engines)
             {
@@ -70,10 +71,10 @@ internal static class NemesisVerb
 
     private static Findings FindingsOf(NemesisNumbers numbers, string engine, Provenance provenance)
     {
-        var title = $"Nemesis, {engine}, seed {numbers.Options.Seed}";
+        var title = $"Nemesis, {engine}, seed {numbers.Options.Seed}{(numbers.Options.SecondSource ? ", with a second source" : "")}";
         return new(title, numbers, NemesisReport.Body(numbers), numbers.Verdicts, numbers.Void)
         {
-            Name = $"nemesis-{engine}-{numbers.Options.Seed}",
+            Name = $"nemesis-{engine}-{numbers.Options.Seed}{(numbers.Options.SecondSource ? "-second-source" : "")}",
             Attachment = (".html", NemesisReport.Page(title, provenance, numbers)),
         };
     }
@@ -82,6 +83,7 @@ internal static class NemesisVerb
         $"scripts/nemesis --engine {engine} --seed {numbers.Options.Seed} --nodes {run.Nodes} --first "
         + $"{numbers.Faults.First(f => f.Violation.Length > 0).Number} --faults 1"
         + (numbers.Options.Kinds.SequenceEqual(Kinds([], [], run.Nodes)) ? "" : $" --only {string.Join(' ', numbers.Options.Kinds)}")
+        + (run.SecondSource ? $" {Options.SecondSourceName}" : "")
         + (run.Parse.Tokens.Any(t => t.Value == "--port") ? $" --port {run.Port}" : "");
 
     /// <exception cref="MeasurementException">A name is unknown, or no kind is left.</exception>

@@ -6,6 +6,9 @@ namespace Connect.LoadTests.Cli;
 /// <summary>The kinds of options, and those of the sites.</summary>
 internal static class Options
 {
+    /// <summary>Also the name of the option of <c>connect up</c>.</summary>
+    public const string SecondSourceName = "--second-source";
+
     public static Option<string> Data() => Of("--data", "Data folder of the ring.", ".ring");
 
     public static Option<int> Port() => Of("--port", "First port of a ring that this command starts.", 8080);
@@ -16,6 +19,8 @@ internal static class Options
     public static Option<string> Engine() => Choice("--engine", "Database server of a ring that this command starts.", "mariadb", "mysql");
 
     public static Option<int> RingSize() => Of("--nodes", "Size of a ring that this command starts.", 3);
+
+    public static Option<bool> SecondSource() => Of<bool>(SecondSourceName, "A ring that this command starts gets a second source.");
 
     public static Option<string> ResultFolder() =>
         Of("--results", "Folder for NAME.json and NAME.md.", Path.Combine(Results.Provenance.Repository, "artifacts/results"));

@@ -37,8 +37,12 @@ internal sealed class Run(Measurement measurement, ParseResult parse)
 
     public int Nodes => Get(Named<int>("--nodes")!);
 
-    /// <summary>The usual name of the result: the verb, and the engine if it is an option.</summary>
-    public string Name => Named<string>("--engine") is null ? measurement.Name : $"{measurement.Name}-{Server}";
+    /// <summary>False also if the measurement does not have that option.</summary>
+    public bool SecondSource => Named<bool>(Options.SecondSourceName) is { } option && Get(option);
+
+    /// <summary>The usual name of the result: the verb, the engine if it is an option, and the second source.</summary>
+    public string Name =>
+        (Named<string>("--engine") is null ? measurement.Name : $"{measurement.Name}-{Server}") + (SecondSource ? "-second-source" : "");
 
     /// <summary>The worst of the stored results.</summary>
     public int ExitCode { get; private set; }

@@ -23,7 +23,8 @@ internal sealed record Site(Option[] Options, Func<Run, Func<RingUnderTest?, Tas
             async (run, measure, cancel) =>
             {
                 await using var folder = new FolderRing(run.Data);
-                await measure(await folder.OpenAsync(run.Server, nodes ?? run.Nodes, run.Port, cancel, upOptions));
+                string[] up = run.SecondSource ? [.. upOptions, Cli.Options.SecondSourceName] : upOptions;
+                await measure(await folder.OpenAsync(run.Server, nodes ?? run.Nodes, run.Port, cancel, up));
             }
         );
 

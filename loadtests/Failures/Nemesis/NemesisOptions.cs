@@ -15,6 +15,9 @@ public sealed record NemesisOptions(ulong Seed, TimeSpan Duration, IReadOnlyList
     /// <summary>Whether the run goes on after a violation, as long as the ring becomes healthy.</summary>
     public bool KeepsGoing { get; init; }
 
+    /// <summary>Whether each node also replicates from the node before its predecessor.</summary>
+    public bool SecondSource { get; init; }
+
     /// <summary>Posts per second: half through the load balancer, half directly to the nodes.</summary>
     public double Rate { get; init; } = 30;
 

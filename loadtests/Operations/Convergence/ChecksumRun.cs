@@ -64,8 +64,6 @@ public static class ChecksumRun
     public const string NewPosts = "after 1,000 new posts";
     public const string ByHand = "after one row was changed by hand";
 
-    private const int PerTransaction = 10_000;
-
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
     public static async Task<ChecksumNumbers> RunAsync(RingUnderTest ring, int posts, CancellationToken cancel)
@@ -74,16 +72,30 @@ public static class ChecksumRun
         await daemons.HealthyAsync(TimeSpan.FromSeconds(60), cancel);
         var before = ring.Nodes.Select(Memory).ToArray();
         var began = Clock.Now;
-        await FillAsync(ring.Nodes[0], posts, DateTimeOffset.UtcNow.AddDays(-30), TimeSpan.FromDays(29) / posts, cancel);
-        await ArrivedAsync(ring, posts, cancel);
+        await BulkPosts.FillAsync(
+            ring.Nodes[0],
+            origin: 1,
+            posts,
+            DateTimeOffset.UtcNow.AddDays(-30),
+            TimeSpan.FromDays(29) / posts,
+            cancel
+        );
+        await BulkPosts.ArrivedAsync(ring, posts, cancel);
         var loaded = Clock.Milliseconds(began, Clock.Now) / 1000;
 
         var steps = new List<ChecksumStep> { await StepAsync("first checksum of all rows", 1, "/v1/checksum?whole=true") };
         // After a load of this size the servers update their statistics, which resets the counters that checksum relies on.
         await StepAsync("", 1, "/v1/checksum");
         steps.Add(await StepAsync(Unchanged, 5, "/v1/checksum"));
-        await FillAsync(ring.Nodes[0], 1000, DateTimeOffset.UtcNow.AddSeconds(-1), TimeSpan.FromMilliseconds(1), cancel);
-        await ArrivedAsync(ring, posts + 1000, cancel);
+        await BulkPosts.FillAsync(
+            ring.Nodes[0],
+            origin: 1,
+            1000,
+            DateTimeOffset.UtcNow.AddSeconds(-1),
+            TimeSpan.FromMilliseconds(1),
+            cancel
+        );
+        await BulkPosts.ArrivedAsync(ring, posts + 1000, cancel);
         steps.Add(await StepAsync(NewPosts, 1, "/v1/checksum"));
         await TamperAsync(ring, cancel);
         steps.Add(await StepAsync(ByHand, 1, "/v1/checksum"));
@@ -119,32 +131,6 @@ public static class ChecksumRun
     }
 
     /// <summary>Inserts posts directly with the board's account. They reach the other nodes by replication.</summary>
-    private static async Task FillAsync(RingMember node, int posts, DateTimeOffset from, TimeSpan apart, CancellationToken cancel)
-    {
-        using var database = node.OpenDatabase(driverSeconds: 60);
-        var random = new Random(1);
-        for (var made = 0; made < posts; made += PerTransaction)
-        {
-            var rows = Enumerable
-                .Range(made, Math.Min(PerTransaction, posts - made))
-                .Select(n =>
-                {
-                    var id = BulkRows.Id((from + n * apart).ToUnixTimeMilliseconds(), n % 4096, random);
-                    return $"(x'{id:N}',{node.Settings.Place + 1},x'{n % 1000:x32}',x'{n % 300:x32}',"
-                        + $"REPEAT('{random.NextInt64():x16}{random.NextInt64():x16} ', {1 + n % 16}))";
-                });
-            await BulkRows.InsertAsync(database, "post (id, node, topic_id, author_id, body)", rows, cancel);
-        }
-    }
-
-    private static async Task ArrivedAsync(RingUnderTest ring, int posts, CancellationToken cancel)
-    {
-        var interval = TimeSpan.FromMilliseconds(200);
-        foreach (var node in ring.Nodes)
-            if (!await Poll.WithinAsync(Timeout, interval, async () => await node.CountAsync("post", cancel) >= posts, cancel))
-                throw new MeasurementException($"{node.Name} did not have all posts after {Timeout.TotalMinutes:0} minutes.");
-    }
-
     /// <summary>Changes one node outside the binary log. On MariaDB the superuser deletes a row on the second node. MySQL's superuser is
     /// locked, so the daemon's account adds a row on the first node.</summary>
     private static async Task TamperAsync(RingUnderTest ring, CancellationToken cancel)

@@ -26,6 +26,9 @@ public sealed record ClusterNode(
 /// <summary>The nodes of a compared system. Disposing stops them and deletes their data, also if the start has failed.</summary>
 public abstract class Cluster : IAsyncDisposable
 {
+    /// <summary>The pause before each write that is measured alone. 50 ms.</summary>
+    public static readonly TimeSpan QuietPause = TimeSpan.FromMilliseconds(50);
+
     /// <summary>The time for reading all rows of a server, and for missing rows to arrive. 30 s.</summary>
     protected static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
 
@@ -75,18 +78,31 @@ public abstract class Cluster : IAsyncDisposable
         return WorkingAsync(cancel);
     }
 
-    /// <summary>Writes as fast as possible with an <see cref="OutsideClient"/>, in a new topic on each node. Then it waits until all nodes
+    /// <summary>Writes as fast as possible with the <see cref="LightClient"/>, in a new topic on each node. Then it waits until all nodes
     /// have all accepted writes. These are not in the <see cref="Ledger"/>.</summary>
     /// <exception cref="MeasurementException">The client has failed.</exception>
     public async Task<LoadTurn> LoadAsync(int clients, int seconds, CancellationToken cancel)
     {
         var topics = await NewTopicsAsync(cancel);
-        var log = await WriteFromOutsideAsync(topics, clients, seconds, cancel);
-        var (ended, lost) = (Clock.Now, new HashSet<Guid>());
+        var log = await LightClient.RunAsync(
+            client => Connect(client % Nodes.Count, topics[client % Nodes.Count]),
+            clients,
+            seconds,
+            cancel
+        );
+        var (ended, accepted) = (Clock.Now, log.Accepted.Count());
+        var rows = $"FROM post WHERE topic_id IN ({string.Join(", ", topics.Select(t => $"x'{t:N}'"))})";
         foreach (var node in Nodes)
-            lost.UnionWith(await MissingAsync(node, topics, [.. log.Accepted], cancel));
+            await Poll.WithinAsync(ReadTimeout, ReadInterval, async () => await CountAsync(node) >= accepted, cancel);
         var catchUp = Clock.Milliseconds(ended, Clock.Now) / 1000;
-        return new(log, catchUp, await SearchedAsync(topics, cancel) ? Clock.Milliseconds(ended, Clock.Now) / 1000 : null, lost.Count);
+        double? search = await SearchedAsync(topics, cancel) ? Clock.Milliseconds(ended, Clock.Now) / 1000 : null;
+        // Comparing the ids takes time that is not the system's.
+        var lost = new HashSet<Guid>();
+        foreach (var node in Nodes)
+            lost.UnionWith(await MissingAsync(node, $"SELECT id {rows}", [.. log.Accepted], cancel));
+        return new(log, catchUp, search, lost.Count);
+
+        Task<long> CountAsync(ClusterNode node) => ScalarAsync<long>(node, $"SELECT COUNT(*) {rows}", cancel);
     }
 
     /// <summary>Waits until every node has at least as many rows as were acknowledged.</summary>
@@ -139,7 +155,8 @@ public abstract class Cluster : IAsyncDisposable
     /// <returns>One for each node.</returns>
     protected abstract Task<Guid[]> NewTopicsAsync(CancellationToken cancel);
 
-    protected abstract Task<ClientLog> WriteFromOutsideAsync(Guid[] topics, int clients, int seconds, CancellationToken cancel);
+    /// <param name="node">Its index.</param>
+    private protected abstract WriteConnection Connect(int node, Guid topic);
 
     /// <summary>Waits until the search of every node has all posts of these topics.</summary>
     /// <returns>False if the system has no search.</returns>
@@ -147,9 +164,8 @@ public abstract class Cluster : IAsyncDisposable
 
     /// <summary>Waits for rows as long as some of them arrive.</summary>
     /// <returns>Those that did not.</returns>
-    private static async Task<HashSet<Guid>> MissingAsync(ClusterNode node, Guid[] topics, HashSet<Guid> missing, CancellationToken cancel)
+    private static async Task<HashSet<Guid>> MissingAsync(ClusterNode node, string sql, HashSet<Guid> missing, CancellationToken cancel)
     {
-        var sql = $"SELECT id FROM post WHERE topic_id IN ({string.Join(", ", topics.Select(t => $"x'{t:N}'"))})";
         using var database = node.OpenDatabase();
         for (var deadline = Clock.After(Clock.Now, ReadTimeout); ; await Task.Delay(ReadInterval, cancel))
         {
@@ -162,7 +178,7 @@ public abstract class Cluster : IAsyncDisposable
         }
     }
 
-    private static async Task<T> ScalarAsync<T>(ClusterNode node, string sql, CancellationToken cancel)
+    protected static async Task<T> ScalarAsync<T>(ClusterNode node, string sql, CancellationToken cancel)
     {
         using var database = node.OpenDatabase();
         return await database.RunAsync(c => c.QuerySingle<T>(sql), ReadTimeout, cancel);

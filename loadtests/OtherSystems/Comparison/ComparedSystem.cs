@@ -13,6 +13,7 @@ public sealed record ComparedSystem(string Name, string Title, int PortOffset, F
 {
     public const string ConnectName = "connect",
         SecondSourceName = "connect-second-source",
+        ReleaseName = "connect-release",
         GroupName = "group-replication",
         GaleraName = "galera";
 
@@ -25,15 +26,21 @@ public sealed record ComparedSystem(string Name, string Title, int PortOffset, F
         new(ConnectName, "Connect on MariaDB", 0, port => new ConnectCluster(Engine.MariaDB, port)),
         new("connect-mysql", "Connect on MySQL", 20, port => new ConnectCluster(Engine.MySQL, port)),
         new(SecondSourceName, "Connect, second source", 10, port => new ConnectCluster(Engine.MariaDB, port) { SecondSource = true }),
+        new("connect-mysql-second-source", "Connect on MySQL, second source", 85, port => new ConnectCluster(Engine.MySQL, port)
+        {
+            SecondSource = true,
+        }),
     ];
-
-    /// <summary>True if neither its throughput nor a kill is measured.</summary>
-    public bool OnlyFrozen => Name == SecondSourceName;
 
     public bool IsConnect => Name.StartsWith(ConnectName, StringComparison.Ordinal);
 
     /// <summary>Whether it is measured if no system is named.</summary>
-    public bool IsUsual(bool far) => far ? Name is GaleraName or GroupName or ConnectName : Name is not ("mysql" or "connect-mysql");
+    public bool IsUsual(bool far) =>
+        far ? Name is GaleraName or GroupName or ConnectName : !Name.Contains("mysql", StringComparison.Ordinal);
+
+    /// <summary>A ring on MariaDB with the programs of a commit, which these variables choose.</summary>
+    public static ComparedSystem OfRelease(string commit, Dictionary<string, string> environment) =>
+        new(ReleaseName, $"Connect {commit}", 90, port => new ConnectCluster(Engine.MariaDB, port, environment));
 
     private static Task StartOneAsync(PlainServers servers, CancellationToken cancel) => servers.StartAsync(1, _ => [], cancel);
 }

@@ -12,6 +12,10 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
     /// <summary>Connect should accept at least this many posts for each row that Galera accepts.</summary>
     private const double TargetRatio = 1.5;
 
+    /// <summary>The least <see cref="Throughput.Steadiness"/>, and the highest <see cref="SystemNumbers.NewcomerRatio"/>.</summary>
+    private const double TargetSteadiness = 0.7,
+        TargetNewcomerRatio = 1.25;
+
     /// <summary>Galera's pause of the data flow should be at least so many times that of this system.</summary>
     private static readonly (string Fault, string System, string Name, double Times)[] PauseTargets =
     [
@@ -27,6 +31,8 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
 
     /// <summary>Connect's posts per second ÷ Galera's rows per second; null unless both were measured.</summary>
     public double? Ratio => ThroughputOf(ComparedSystem.ConnectName)?.Rate / ThroughputOf(ComparedSystem.GaleraName)?.Rate;
+
+    private double? GaleraRate => ThroughputOf(ComparedSystem.GaleraName)?.SustainedRate;
 
     /// <summary>The targets for what was measured. They apply only to Connect. Between zones, it only must lose nothing.</summary>
     public IReadOnlyList<Verdict> Verdicts()
@@ -70,8 +76,9 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
             - Every server flushes its redo log and its binary log at each commit, and has a buffer pool of {BufferPoolBytes >> 20:N0} MB.
               Replicas have as many applier threads as those of Connect. The data is on {FileSystem}.
             - Clients connect directly to the nodes. Only the posting people use a load balancer.
-            - The throughput is the median of three turns of {Options.TurnSeconds:0.#} s, with wrk for Connect and sysbench for the others.
-              The systems take turns, and all but the measured one are suspended.
+            - The throughput is the median of {Options.Turns} turns of {Options.TurnSeconds:0.#} s. One thread serves all clients, for every
+              system. The systems take turns, and all but the measured one are suspended.
+            - Single writes and replies follow each turn. Each ring of Connect began with {Options.Posts:N0} posts, the others with none.
             - Each system first gets {Options.WarmUp} s of full load. Before that, Connect gets {Options.ConnectWarmUp} s of light load,
               because .NET optimizes code while it runs.
             - Each fault was measured once, for {Options.After} s. One client on each node wrote every
@@ -94,8 +101,6 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
               conflict.
             - **All nodes share one machine** with the clients: its processors and its disk. Only zones have a network delay.
             """;
-
-    private static double? Sustained(Throughput? load) => load?.RateWithSearch ?? load?.Rate;
 
     private static string Pair(Summary times) => $"{times.P50:0.0} / {times.P99:0.0}";
 
@@ -122,8 +127,19 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
     {
         if (Ratio is { } ratio)
             yield return new("Connect's posts per second ÷ Galera's rows", TargetRatio, ratio) { AtLeast = true };
-        if (ThroughputOf(ComparedSystem.ConnectName)?.RateWithSearch / ThroughputOf(ComparedSystem.GaleraName)?.Rate is { } searched)
+        if (ThroughputOf(ComparedSystem.ConnectName)?.RateWithSearch / GaleraRate is { } searched)
             yield return new("Connect's posts per second until the search has them all ÷ Galera's rows", 1, searched) { AtLeast = true };
+        if (ThroughputOf(ComparedSystem.ConnectName)?.Steadiness is { } steadiness)
+            yield return new("Connect's slowest five seconds ÷ the median", TargetSteadiness, steadiness) { AtLeast = true };
+        if (Systems.FirstOrDefault(s => s.Name == ComparedSystem.ConnectName)?.NewcomerRatio is { } newcomer)
+            yield return new("a newcomer's reply ÷ a moderator's", TargetNewcomerRatio, newcomer);
+        var group = PauseOf(ClustersOf(ComparedSystem.GroupName), ComparisonOptions.Freeze);
+        if (group is not null && PauseOf(ClustersOf(ComparedSystem.SecondSourceName), ComparisonOptions.Freeze) is { } bypassed)
+            yield return new(
+                "freeze: pause of the data flow with a second source, s; Group Replication's is the limit",
+                group.Seconds,
+                bypassed.Seconds
+            );
         foreach (var (fault, system, name, times) in PauseTargets)
         {
             var (theirs, ours) = (PauseOf(ClustersOf(ComparedSystem.GaleraName), fault), PauseOf(ClustersOf(system), fault));
@@ -149,7 +165,7 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
 
             - Shortest wait for one write: {Best(s => s.Far!.OneWrite.P50)}.
             - Most writes per second: {Best(s => -ThroughputOf(s.Name)?.Rate)}.
-            - The same, with the time for Connect's search: {Best(s => -Sustained(ThroughputOf(s.Name)))}.
+            - The same, with the time for Connect's search: {Best(s => -ThroughputOf(s.Name)?.SustainedRate)}.
             - Shortest pause of writes after the loss of a zone: {Best(s => OutageOf(s, ComparisonOptions.Zone)?.OneNode.Seconds)}.
 
 
@@ -171,8 +187,18 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
         }
         table.Row($"**rows or posts per second**, {Options.Clients} clients", Load(t => $"**{t.Rate:N0}**"));
         table.Row("slowest and fastest turn", Load(t => $"{t.Parts.Min():N0} to {t.Parts.Max():N0}"));
+        table.Row("per second, until all nodes have all rows", Load(t => t.RateWithCopies?.ToString("N0")));
         table.Row("per second, until the search has all posts", Load(t => t.RateWithSearch?.ToString("N0")));
+        table.Row("with all deferred work ÷ Galera's", Load(t => (t.SustainedRate / GaleraRate)?.ToString("0.00")));
+        table.Row("slowest five seconds ÷ the median", Load(t => t.Steadiness?.ToString("0.00")));
         table.Row("latency, median / p99, ms", Load(t => $"{t.Latency.P50:0} / {t.Latency.P99:0}"));
+        if (Options.Distance == 0)
+            table.Row("**a single write**, median / p99, ms", s => s.OneWrite is { } one ? Pair(one) : null);
+        foreach (var person in (string[])[FormReplies.Member, FormReplies.Newcomer, FormReplies.Moderator])
+            table.Row($"a {person}'s reply by form, median / p99, ms", s =>
+                s.Replies.TryGetValue(person, out var waits) ? Pair(waits) : null
+            );
+        table.Row("a newcomer's ÷ a moderator's", s => s.NewcomerRatio?.ToString("0.00"));
         foreach (var fault in Options.Faults)
         {
             table.Row($"**{fault}**: pause of the data flow, s", s => PauseOf(s.Clusters, fault)?.ToString());

@@ -19,18 +19,28 @@ public sealed record ComparisonOptions(int Clients, int WarmUp, int ConnectWarmU
         Freeze = "freeze",
         Zone = "zone";
 
+    public const int UsualTurns = 3;
+
+    /// <summary>Over a minute, so that each turn includes the daemons' comparison of rows.</summary>
+    public const int UsualTurnSeconds = 65;
+
     /// <summary>The names of the faults, and their signals. A lost zone first loses its network.</summary>
     public static IReadOnlyDictionary<string, KillSignal> Signals { get; } =
         new[] { Kill, Freeze, Zone }.ToDictionary(fault => fault, fault => fault == Freeze ? KillSignal.Stop : KillSignal.Kill);
 
     /// <summary>The defaults. Between zones, a client mostly waits, so there are more.</summary>
-    public static ComparisonOptions Near { get; } = new(64, 30, 45, 24, [Kill, Freeze], 12);
-    public static ComparisonOptions Far { get; } = new(Throughput.MaxClients, 15, 45, 15, [Zone], 20);
+    public static ComparisonOptions Near { get; } = new(64, 30, 45, UsualTurns * UsualTurnSeconds, [Kill, Freeze], 12);
+    public static ComparisonOptions Far { get; } = new(Throughput.MaxClients, 15, 45, UsualTurns * UsualTurnSeconds, [Zone], 20);
 
     /// <summary>The round trip between any two nodes in ms, half of it each way; 0 without zones.</summary>
     public int Distance { get; init; }
 
-    public double TurnSeconds => (double)During / Throughput.Turns;
+    public int Turns { get; init; } = UsualTurns;
+
+    /// <summary>The number of posts that each ring of Connect has at the start.</summary>
+    public int Posts { get; init; }
+
+    public double TurnSeconds => (double)During / Turns;
 
     /// <summary>Why these options cannot be measured; null if they can.</summary>
     public string? Problem(bool isRoot) =>
@@ -67,7 +77,18 @@ public sealed record ClusterNumbers(string Version, Throughput? Throughput, stri
 /// <param name="Name">Its name on the command line.</param>
 /// <param name="Title">Its name in the report.</param>
 /// <param name="Clusters">Without those that could not be measured.</param>
-public sealed record SystemNumbers(string Name, string Title, IReadOnlyList<ClusterNumbers> Clusters, DistanceNumbers? Far = null);
+public sealed record SystemNumbers(string Name, string Title, IReadOnlyList<ClusterNumbers> Clusters, DistanceNumbers? Far = null)
+{
+    /// <summary>The wait for a write while nothing else happens, in ms; null without turns.</summary>
+    public Summary? OneWrite { get; init; }
+
+    /// <summary>The same for <see cref="FormReplies"/>, by kind of person; empty except for Connect.</summary>
+    public IReadOnlyDictionary<string, Summary> Replies { get; init; } = new Dictionary<string, Summary>();
+
+    /// <summary>The median wait of a newcomer ÷ that of a moderator.</summary>
+    public double? NewcomerRatio =>
+        Replies.GetValueOrDefault(FormReplies.Newcomer)?.P50 / Replies.GetValueOrDefault(FormReplies.Moderator)?.P50;
+}
 
 /// <summary>Measures the throughput of all systems in turns, so that a drift of the machine's speed affects them alike, and then their
 /// faults. All systems but the measured one are suspended.</summary>
@@ -92,8 +113,8 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         List<Contestant> all = [.. systems.Select(system => new Contestant(system, options, port))];
         try
         {
-            await StartAsync(all.FindAll(c => !c.System.OnlyFrozen), cancel);
-            foreach (var (round, _, next) in all.InTurns(Throughput.Turns).Where(turn => turn.Side.Cluster is not null))
+            await StartAsync(all, cancel);
+            foreach (var (round, _, next) in all.InTurns(options.Turns).Where(turn => turn.Side.Cluster is not null))
                 await StepAsync(next, $"turn {round + 1}", alone: true, () => next.TakeTurnAsync(cancel), cancel);
             foreach (var contestant in all)
             {
@@ -148,8 +169,7 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
     private async Task BreakAsync(Contestant c, CancellationToken cancel)
     {
         var hasTargets = c.System.Name == ComparedSystem.ConnectName && options.Distance == 0;
-        var faults = options.Faults.Where(f => f == ComparisonOptions.Freeze || !c.System.OnlyFrozen);
-        foreach (var fault in faults.OrderBy(f => (f == ComparisonOptions.Zone, f == ComparisonOptions.Kill)))
+        foreach (var fault in options.Faults.OrderBy(f => (f == ComparisonOptions.Zone, f == ComparisonOptions.Kill)))
         {
             await RunAsync(fault, () => c.BreakAsync(fault, options.After, cancel));
             for (var kill = 2; hasTargets && fault == ComparisonOptions.Kill && kill <= ConnectKills; kill++)

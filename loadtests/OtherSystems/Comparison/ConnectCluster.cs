@@ -12,14 +12,16 @@ namespace Connect.LoadTests.OtherSystems.Comparison;
 
 /// <summary>A ring of three. A write is a post through a board's API. It bypasses the load balancer, because the other systems have
 /// none.</summary>
-public sealed class ConnectCluster(Engine engine, int port) : Cluster
+/// <param name="environment">Chooses the programs of a release; null for those of this checkout.</param>
+public sealed class ConnectCluster(Engine engine, int port, Dictionary<string, string>? environment = null) : Cluster
 {
     /// <summary>Posts per second during the warm-up. Under full load, the compiler's thread would need minutes.</summary>
     private const int WarmUpRate = 30;
 
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan ChecksumTimeout = TimeSpan.FromMinutes(10);
 
-    private readonly TemporaryRing _ring = new();
+    private readonly TemporaryRing _ring = new() { Environment = environment ?? [] };
     private readonly List<HttpClient> _clients = [];
     private RingProcess? _balancer;
 
@@ -53,6 +55,22 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
         Nodes = nodes;
     }
 
+    /// <summary>Adds old posts, and lets the daemons read them. Boards do not follow their origin, that of imported rows.</summary>
+    public async Task FillAsync(int posts, CancellationToken cancel)
+    {
+        await BulkPosts.FillAsync(
+            Ring.Nodes[0],
+            origin: 0,
+            posts,
+            DateTimeOffset.UtcNow.AddDays(-30),
+            TimeSpan.FromDays(28) / posts,
+            cancel
+        );
+        await BulkPosts.ArrivedAsync(Ring, posts, cancel);
+        await WorkingAsync(cancel);
+        await ConnectCommand.RunAsync(ChecksumTimeout, _ring.Environment, cancel, "checksum", "--data", Ring.Folder);
+    }
+
     /// <summary>Posts for some time, so that .NET optimizes the code of the boards and daemons.</summary>
     public Task WarmUpAsync(TimeSpan during, CancellationToken cancel) =>
         LoadRunner.RunAsync(Writes.WithLoad(LoadSimulation.Inject(WarmUpRate, during)), cancel);
@@ -60,7 +78,7 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
     /// <summary>Starts or continues the second node after a fault, and waits until the ring is healthy.</summary>
     public async Task RepairAsync(CancellationToken cancel)
     {
-        await ConnectCommand.RunAsync(HealthyTimeout, cancel, "start", Nodes[1].Name, "--data", Ring.Folder);
+        await ConnectCommand.RunAsync(HealthyTimeout, _ring.Environment, cancel, "start", Nodes[1].Name, "--data", Ring.Folder);
         await WorkingAsync(cancel);
         Nodes = [.. Nodes.Select(node => node with { Processes = [.. Ring[node.Name].Processes] })];
     }
@@ -87,8 +105,8 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
         return [.. topics];
     }
 
-    protected override Task<ClientLog> WriteFromOutsideAsync(Guid[] topics, int clients, int seconds, CancellationToken cancel) =>
-        OutsideClient.PostAsync(Ring, topics, clients, seconds, cancel);
+    private protected override WriteConnection Connect(int node, Guid topic) =>
+        new PostConnection(new(Ring.Nodes[node].Settings.Web.Url), Ring.BoardToken, topic);
 
     /// <summary>The posts of a node are indexed in their order. So all nodes must find a last post of each, with a new word.</summary>
     protected override async Task<bool> SearchedAsync(Guid[] topics, CancellationToken cancel)

@@ -9,13 +9,14 @@ namespace Connect.LoadTests.OtherSystems.Comparison;
 /// <param name="port">The first port of the comparison.</param>
 internal sealed class Contestant(ComparedSystem system, ComparisonOptions options, int port) : IAsyncDisposable
 {
-    /// <summary>Writes of a single client after each turn between zones.</summary>
+    /// <summary>Writes of a single client after each turn.</summary>
     private const int SingleWrites = 30;
 
     private readonly List<double> _waits = [],
         _loadedPings = [],
         _linkPercents = [];
     private readonly List<LoadTurn> _turns = [];
+    private readonly List<(string Person, double Wait)> _replies = [];
     private readonly List<ClusterNumbers> _faults = [];
     private DelayedLink? _link;
     private Summary _quietPings = Summary.None;
@@ -35,7 +36,7 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
     {
         get
         {
-            if (_turns.Count < Throughput.Turns)
+            if (_turns.Count < options.Turns)
                 return new(system.Name, system.Title, _faults);
             var first = _faults.FirstOrDefault() ?? new(_version, null, null, null, 0, 0);
             first = first with
@@ -45,7 +46,11 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
                 Lost = first.Lost + _turns.Sum(t => t.Lost),
             };
             var far = new DistanceNumbers(Summary.Of(_waits), _quietPings, Summary.Of(_loadedPings), Summary.Of(_linkPercents).P50);
-            return new(system.Name, system.Title, [first, .. _faults.Skip(1)], _waits.Count == 0 ? null : far);
+            return new(system.Name, system.Title, [first, .. _faults.Skip(1)], _quietPings.Count == 0 ? null : far)
+            {
+                OneWrite = far.OneWrite,
+                Replies = _replies.GroupBy(r => r.Person, r => r.Wait).ToDictionary(waits => waits.Key, waits => Summary.Of(waits)),
+            };
         }
     }
 
@@ -59,6 +64,8 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
             plain.Servers.BufferPoolBytes = bufferPool;
         Cluster.InZones = options.Distance > 0 && system.Replicated;
         await Cluster.StartAsync(cancel);
+        if (Cluster is ConnectCluster ring && options.Posts > 0)
+            await ring.FillAsync(options.Posts, cancel);
         _version = await Cluster.VersionAsync(cancel);
         if (Cluster.Network is not { } network)
             return _version;
@@ -82,12 +89,14 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
     /// <summary>Gives a ring of Connect this share of its light load.</summary>
     public async Task<string> WarmUpAsync(double share, CancellationToken cancel)
     {
-        if (Cluster is ConnectCluster ring)
-            await ring.WarmUpAsync(TimeSpan.FromSeconds(options.ConnectWarmUp * share), cancel);
+        if (Cluster is not ConnectCluster ring)
+            return "done";
+        await FormReplies.RunAsync(ring.Ring, cancel);
+        await ring.WarmUpAsync(TimeSpan.FromSeconds(options.ConnectWarmUp * share), cancel);
         return "done";
     }
 
-    /// <summary>Continues the suspended cluster for one turn of full load.</summary>
+    /// <summary>Continues the suspended cluster for one turn of full load, and for single writes after it.</summary>
     public async Task<string> TakeTurnAsync(CancellationToken cancel)
     {
         await Cluster!.ResumeAsync(cancel);
@@ -96,15 +105,17 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
         var turn = await Cluster.LoadAsync(options.Clients, seconds, cancel);
         _linkPercents.Add(100 * ((_link?.ProcessorSeconds ?? 0) - used) / turn.Log.Seconds / Environment.ProcessorCount);
         _loadedPings.AddRange(pings is null ? [] : await pings);
-        for (var write = 0; pings is not null && write < SingleWrites; write++)
+        for (var write = 0; write < SingleWrites; write++)
         {
+            await Task.Delay(Cluster.QuietPause, cancel);
             var began = Clock.Now;
             if (await Cluster.Nodes[write % Cluster.Nodes.Count].WriteAsync() is { Outcome: not Outcome.Ok } answer)
                 throw new MeasurementException($"A single write was not accepted: {answer}");
             _waits.Add(Clock.Milliseconds(began, Clock.Now));
         }
-        if (pings is not null)
-            await Cluster.LostAsync(Cluster.Nodes, cancel); // no write may be on its way when the nodes stop
+        if (Cluster is ConnectCluster ring)
+            _replies.AddRange(await FormReplies.RunAsync(ring.Ring, cancel));
+        await Cluster.LostAsync(Cluster.Nodes, cancel); // no write may be on its way when the nodes stop
         Cluster.Suspend();
         _turns.Add(turn);
         return $"{Throughput.Of([turn], options.TurnSeconds).Rate:0} writes per second";

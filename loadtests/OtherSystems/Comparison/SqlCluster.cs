@@ -50,11 +50,15 @@ public sealed class SqlCluster(Engine engine, int port, Func<PlainServers, Cance
             await Poll.UntilAsync($"{node.Name} accepts writes", async () => (await node.WriteAsync()).Outcome == Outcome.Ok, cancel);
     }
 
-    protected override Task<Guid[]> NewTopicsAsync(CancellationToken cancel) =>
-        Task.FromResult<Guid[]>([.. Nodes.Select(_ => Guid.CreateVersion7())]);
+    /// <summary>Also logs in on each server, as <see cref="RowConnection"/> needs it.</summary>
+    protected override async Task<Guid[]> NewTopicsAsync(CancellationToken cancel)
+    {
+        foreach (var node in Nodes)
+            await ScalarAsync<int>(node, "SELECT 1", cancel);
+        return [.. Nodes.Select(_ => Guid.CreateVersion7())];
+    }
 
-    protected override Task<ClientLog> WriteFromOutsideAsync(Guid[] topics, int clients, int seconds, CancellationToken cancel) =>
-        OutsideClient.InsertAsync(Servers, topics, clients, seconds, cancel);
+    private protected override WriteConnection Connect(int node, Guid topic) => new RowConnection(Servers.All[node], node + 1, topic);
 
     private ClusterNode NodeOf(PlainServer server, int node)
     {

@@ -4,7 +4,7 @@ using Connect.LoadTests.Load;
 namespace Connect.LoadTests.OtherSystems.Comparison;
 
 /// <summary>Some seconds of full load on one system, and what followed. Times are in seconds.</summary>
-/// <param name="CatchUpSeconds">From the end of the load until all nodes had all rows, including the time to read them.</param>
+/// <param name="CatchUpSeconds">From the end of the load until all nodes had all rows, including the time to count them.</param>
 /// <param name="SearchSeconds">From the end of the load until the search of all nodes found the last posts; null without a search.</param>
 /// <param name="Lost">Accepted writes that a node did not get.</param>
 public sealed record LoadTurn(ClientLog Log, double CatchUpSeconds, double? SearchSeconds, int Lost);
@@ -23,10 +23,11 @@ public sealed record Throughput(
     double GeneratorPercent
 )
 {
-    /// <summary>Each client needs a connection and a thread.</summary>
+    /// <summary>Each client needs a connection, and a thread of a database server.</summary>
     public const int MaxClients = 512;
 
-    public const int Turns = 3;
+    /// <summary>The length of the parts of a turn for <see cref="Steadiness"/>.</summary>
+    public const int WindowSeconds = 5;
 
     /// <summary>The first second of a turn is not measured: clients connect, and the system has just been continued.</summary>
     public const int LeadInSeconds = 1;
@@ -39,6 +40,16 @@ public sealed record Throughput(
 
     /// <summary>Accepted posts ÷ the time from the first post until the search had all of them; the median of the turns.</summary>
     public double? RateWithSearch { get; init; }
+
+    /// <summary>The same until all nodes had all rows.</summary>
+    public double? RateWithCopies { get; init; }
+
+    /// <summary>With all work that the system has deferred.</summary>
+    public double SustainedRate => RateWithSearch ?? RateWithCopies ?? Rate;
+
+    /// <summary>The writes in the slowest five seconds of a turn ÷ the median of such parts; the lowest value of all turns. Null if the
+    /// turns are shorter.</summary>
+    public double? Steadiness { get; init; }
 
     /// <param name="turns">At least one.</param>
     /// <param name="seconds">The measured time of each turn, after <see cref="LeadInSeconds"/>.</param>
@@ -56,6 +67,19 @@ public sealed record Throughput(
         {
             SearchSeconds = searched ? turns.Median(t => t.SearchSeconds ?? 0) : null,
             RateWithSearch = searched ? turns.Median(t => t.Log.Accepted.Count() / (t.Log.Seconds + (t.SearchSeconds ?? 0))) : null,
+            RateWithCopies = turns.Median(t => t.Log.Accepted.Count() / (t.Log.Seconds + t.CatchUpSeconds)),
+            Steadiness = seconds < WindowSeconds ? null : measured.Min(writes => SteadinessOf(writes, (int)seconds)),
         };
+    }
+
+    /// <summary>A part begins at each second, so that none divides a dip.</summary>
+    private static double SteadinessOf(IEnumerable<ClientWrite> writes, int seconds)
+    {
+        var counts = writes.Where(w => w.Id is not null).CountBy(w => (int)(w.Ended - LeadInSeconds)).ToDictionary();
+        var starts = Enumerable.Range(0, seconds - WindowSeconds + 1);
+        var parts = Summary.Of(
+            starts.Select(start => Enumerable.Range(start, WindowSeconds).Sum(s => (double)counts.GetValueOrDefault(s)))
+        );
+        return parts.P50 == 0 ? 0 : parts.Min / parts.P50;
     }
 }

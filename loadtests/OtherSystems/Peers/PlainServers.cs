@@ -93,7 +93,6 @@ public sealed class PlainServers(Engine engine, int port) : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    /// <summary>sysbench combines each host with each port, so only one of them may vary.</summary>
     private int PortOf(int number) => port + (Network is null ? number : 1);
 
     private IEnumerable<string> OptionLines(string folder, int number) =>
