@@ -12,11 +12,22 @@ public sealed class BatchPaceTests
     private readonly FakeTimeProvider _time = new();
 
     [Fact]
-    public async Task A_single_writer_waits_only_for_the_setting()
+    public void A_write_waits_for_nothing_while_no_batch_is_under_way()
     {
         var pace = new BatchPace(Least, _time);
+        Assert.True(pace.CollectAsync().IsCompletedSuccessfully);
         pace.Committed(1, Task.CompletedTask, Commit);
-        await EndsAfterAsync(pace.CollectAsync(), Least);
+        Assert.True(pace.CollectAsync().IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public async Task Behind_another_batch_it_waits_at_least_for_the_setting()
+    {
+        var (pace, answered) = (new BatchPace(Least, _time), new TaskCompletionSource());
+        pace.Committed(1, answered.Task, Commit);
+        var collecting = pace.CollectAsync();
+        answered.SetResult();
+        await EndsAfterAsync(collecting, Least);
     }
 
     [Fact]

@@ -592,7 +592,7 @@ public sealed class PostSettings
     /// pending. 2000.</summary>
     public int WaitMilliseconds { get; set; } = 2000;
 
-    /// <summary>How long a batch collects writes before it is committed, in milliseconds. 2.</summary>
+    /// <summary>How long a batch collects writes at least while an earlier one is under way, in milliseconds. 2.</summary>
     public int BatchMilliseconds { get; set; } = 2;
 
     public CheckerSettings Checkers { get; set; } = new();

@@ -3,9 +3,9 @@ namespace Connect.BoardWeb.Data.Writes;
 /// <summary>
 /// Decides how long a batch collects writes. Each batch costs a disk flush on every node and a wait for copies, whatever its size. So the
 /// next one waits until the writers of the one before have their answers, and a moment for their next writes. A busy ring gets fewer and
-/// larger batches, while a write on a quiet ring waits only for <paramref name="least"/>.
+/// larger batches, while a write on a quiet ring waits for nothing.
 /// </summary>
-/// <param name="least">Zero commits each write as soon as possible.</param>
+/// <param name="least">The shortest wait behind an earlier batch. Zero commits each write as soon as possible.</param>
 public sealed class BatchPace(TimeSpan least, TimeProvider time)
 {
     /// <summary>The longest wait for the batch before. Without copies, it has no answers for seconds.</summary>
@@ -24,12 +24,13 @@ public sealed class BatchPace(TimeSpan least, TimeProvider time)
 
     /// <param name="answered">Completes when the writers of the batch have their answers.</param>
     /// <param name="commit">How long its commit took.</param>
-    public void Committed(int writes, Task answered, TimeSpan commit) => _before = ReturnAsync(writes, answered, commit);
+    public void Committed(int writes, Task answered, TimeSpan commit) =>
+        _before = writes == 1 ? answered : ReturnAsync(writes, answered, commit);
 
     /// <summary>Call it when the first write of a batch is waiting.</summary>
     public async Task CollectAsync()
     {
-        if (least > TimeSpan.Zero)
+        if (least > TimeSpan.Zero && !_before.IsCompleted)
             await Task.WhenAll(Task.Delay(least, time), _before.WaitAsync(MaxWait, time))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
@@ -39,8 +40,6 @@ public sealed class BatchPace(TimeSpan least, TimeProvider time)
     {
         var began = time.GetTimestamp();
         await answered.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (writes == 1)
-            return;
         var allBack = _allBack = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Volatile.Write(ref _away, writes);
         await allBack
