@@ -82,6 +82,7 @@ public static class DaemonHost
             k.AddServerHeader = false;
             k.Limits.MaxRequestBodySize = 1 << 20;
             k.Limits.MaxConcurrentConnections = 512;
+            k.Limits.MaxConcurrentUpgradedConnections = 128;
             k.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(5);
         });
         builder.Services.Configure<HostOptions>(o => o.ShutdownTimeout = TimeSpan.FromSeconds(3));
@@ -93,6 +94,7 @@ public static class DaemonHost
         app.UseStatusCodePages();
         app.UseRouting();
         app.UseMiddleware<RequireToken>();
+        app.UseWebSockets(new() { KeepAliveInterval = TimeSpan.Zero });
         app.MapDaemon();
         app.MapRingSettings();
         app.MapDns();

@@ -28,6 +28,8 @@ public sealed partial class FakeDaemon : IAsyncDisposable
 
     private readonly Neighbours _neighbours;
 
+    private int _ackRequests;
+
     private FakeDaemon(WebApplication app, string url, Neighbours neighbours) => (_app, Url, _neighbours) = (app, url, neighbours);
 
     public string Url { get; }
@@ -48,6 +50,15 @@ public sealed partial class FakeDaemon : IAsyncDisposable
 
     /// <summary>The response to a question about copies.</summary>
     public Func<Task<(bool Satisfied, int Copies)>> Ack { get; set; } = () => Task.FromResult((true, 1));
+
+    /// <summary>It confirms copies only in answers to requests, as earlier releases do.</summary>
+    public bool KeepsNoConnections { get; set; }
+
+    /// <summary>For each connection that was opened for questions about copies, a way to cut it.</summary>
+    public ConcurrentQueue<Action> AckConnections { get; } = new();
+
+    /// <summary>The number of questions about copies that came as requests.</summary>
+    public int AckRequests => Volatile.Read(ref _ackRequests);
 
     /// <summary>It says that no other zone can take a copy.</summary>
     public bool LacksOtherZone { get; set; }
@@ -171,14 +182,18 @@ public sealed partial class FakeDaemon : IAsyncDisposable
         app.MapGet("/v1/backups", () => daemon.Ring.Backup ?? new());
         app.MapPost("/v1/backups/now", () => new BackupStart(daemon.Ring.Backup?.Best is not null));
         app.MapGet("/v1/audit", () => new AuditReport(daemon.Audit));
-        app.MapPost("/v1/ack", async (AckBody body) =>
+        app.UseWebSockets();
+        app.MapPost("/v1/ack", (AckCall call) =>
         {
-            daemon.AckLevel = body.Level;
-            daemon.Levels.Enqueue((body.Rows.FirstOrDefault()?.Id, body.OtherZone ? $"{body.Level}, in another zone" : body.Level));
-            daemon.Proofs.Enqueue(body.Rows);
-            daemon.Asked.Enqueue(body.Position);
-            var (satisfied, copies) = await daemon.Ack();
-            return new AckResult(satisfied, copies, 1, []) { NoOtherZone = body.OtherZone && daemon.LacksOtherZone };
+            Interlocked.Increment(ref daemon._ackRequests);
+            return daemon.AnswerAsync(call);
+        });
+        app.MapGet("/v1/ack", (HttpContext http) =>
+        {
+            if (daemon.KeepsNoConnections)
+                return Results.StatusCode(StatusCodes.Status405MethodNotAllowed).ExecuteAsync(http);
+            daemon.AckConnections.Enqueue(http.Abort);
+            return AckEndpoints.ServeAsync(http, call => daemon.Broken ? throw new FormatException() : daemon.AnswerAsync(call));
         });
         app.MapPost("/v1/rows/skipped", (SkippedRowsReport report) =>
         {
@@ -209,6 +224,17 @@ public sealed partial class FakeDaemon : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
+
+    private async Task<AckResult> AnswerAsync(AckCall call)
+    {
+        RowKey[] rows = [.. call.Rows!];
+        AckLevel = call.Level;
+        Levels.Enqueue((rows.FirstOrDefault()?.Id, call.OtherZone ? $"{call.Level}, in another zone" : call.Level));
+        Proofs.Enqueue(rows);
+        Asked.Enqueue(call.Position);
+        var (satisfied, copies) = await Ack();
+        return new(satisfied, copies, 1, []) { NoOtherZone = call.OtherZone && LacksOtherZone };
+    }
 
     /// <summary>A member list that the test sets.</summary>
     private sealed class Neighbours : IMembership
@@ -261,6 +287,4 @@ public sealed partial class FakeDaemon : IAsyncDisposable
     }
 
     private sealed record OrderBody(bool? On, bool DryRun);
-
-    private sealed record AckBody(string Position, RowKey[] Rows, string Level, int WaitMilliseconds, bool OtherZone);
 }

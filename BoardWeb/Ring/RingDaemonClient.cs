@@ -25,6 +25,7 @@ public sealed class RingDaemonClient : IRingDaemonClient, IDisposable
 
     private readonly HttpClient _http;
     private readonly IClusterKeys _keys;
+    private readonly AckSockets _sockets;
 
     public RingDaemonClient(NodeSettings settings, IClusterKeys keys)
     {
@@ -44,34 +45,35 @@ public sealed class RingDaemonClient : IRingDaemonClient, IDisposable
             Timeout = Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = MaxAnswer,
         };
+        _sockets = new(_http, keys);
     }
 
-    public Task<AckResult> AckAsync(
+    public async Task<AckResult> AckAsync(
         string position,
         IReadOnlyList<RowKey> rows,
         Acknowledgement level,
         TimeSpan wait,
         CancellationToken cancel
-    ) =>
-        AskAsync<AckResult>(
-            () =>
-                new HttpRequestMessage(HttpMethod.Post, "/v1/ack")
-                {
-                    Content = JsonContent.Create(
-                        new
-                        {
-                            position,
-                            rows,
-                            // Daemons of earlier releases would refuse the level "zone".
-                            level = (level == Acknowledgement.Zone ? Acknowledgement.One : level).Word(),
-                            otherZone = level == Acknowledgement.Zone,
-                            waitMilliseconds = (int)wait.TotalMilliseconds,
-                        }
-                    ),
-                },
-            wait + ResponseMargin,
-            cancel
-        );
+    )
+    {
+        var (isZone, deadline) = (level == Acknowledgement.Zone, wait + ResponseMargin);
+        var call = new AckCall(position, (isZone ? Acknowledgement.One : level).Word(), (int)wait.TotalMilliseconds, rows, isZone);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(deadline);
+        try
+        {
+            return await _sockets.AskAsync(call, limit.Token)
+                ?? await AskAsync<AckResult>(
+                    () => new HttpRequestMessage(HttpMethod.Post, AckSockets.Path) { Content = JsonContent.Create(call) },
+                    deadline,
+                    limit.Token
+                );
+        }
+        catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
+        {
+            throw new RingDaemonException($"The daemon did not answer {AckSockets.Path} within {deadline.TotalMilliseconds:0} ms.", e);
+        }
+    }
 
     public Task<NodeReport> NodeAsync(CancellationToken cancel) =>
         AskAsync<NodeReport>(() => new HttpRequestMessage(HttpMethod.Get, "/v1/node?position=false"), NodeDeadline, cancel);
@@ -107,7 +109,11 @@ public sealed class RingDaemonClient : IRingDaemonClient, IDisposable
     public Task<RingReport> RingAsync(CancellationToken cancel) =>
         AskAsync<RingReport>(() => new HttpRequestMessage(HttpMethod.Get, "/v1/status"), RingDeadline, cancel);
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _sockets.Dispose();
+        _http.Dispose();
+    }
 
     internal async Task<T> AskAsync<T>(Func<HttpRequestMessage> ask, TimeSpan deadline, CancellationToken cancel)
     {

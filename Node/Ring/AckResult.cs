@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Connect.Node.Ring;
 
-/// <summary>Whether enough other nodes have a write: the answer to <c>POST /v1/ack</c>.</summary>
+/// <summary>Whether enough other nodes have a write: the answer to an <see cref="AckCall"/>.</summary>
 /// <param name="Satisfied">The required other nodes have it.</param>
 /// <param name="Copies">The number of other nodes that have it.</param>
 /// <param name="Wanted">The required number; 0 if there is no other member.</param>

@@ -10,7 +10,6 @@ using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.LoadBalancing.Elb;
 using Connect.RingDaemon.Membership;
-using Connect.RingDaemon.Replication.Acknowledgement;
 using Connect.RingDaemon.Ring;
 using Microsoft.AspNetCore.Mvc;
 
@@ -86,7 +85,7 @@ public static class DaemonEndpoints
         v1.MapGet("/members", (IMembership membership) => DaemonReports.Members(membership.Current));
         v1.MapGet("/explain", Explain);
         v1.MapGet("/audit", (AuditLog audit, int? limit) => new AuditReport(audit.Newest(Math.Clamp(limit ?? 100, 1, 1000))));
-        v1.MapPost("/ack", AckAsync);
+        v1.MapAck();
         v1.MapConvergence();
         v1.MapPost("/repair", RepairAsync);
         v1.MapPost("/repair/self", (Repair repair, SelfRepairRequest request, CancellationToken cancel) =>
@@ -136,37 +135,6 @@ public static class DaemonEndpoints
     {
         var report = DaemonReports.Explain(settings.Name, agent.Report, join, membership.Current, retention.Outlooks, audit.Newest(5));
         return second?.Running is { } name ? report with { Doing = $"{report.Doing}; its second source is {name}" } : report;
-    }
-
-    private static async Task<IResult> AckAsync(
-        AckRequest request,
-        Acknowledgements acknowledgements,
-        WrittenRows written,
-        RingAgent agent,
-        NodeSettings settings,
-        CancellationToken cancel
-    )
-    {
-        if (!Enum.TryParse<Acknowledgement>(request.Level, ignoreCase: true, out var level))
-            return Results.Problem("level must be local, one, zone or all", statusCode: 400);
-        if (level == Acknowledgement.One && request.OtherZone)
-            level = Acknowledgement.Zone;
-        if (request.Rows?.Length > Acknowledgements.MaxRows)
-            return Results.Problem($"rows can name at most {Acknowledgements.MaxRows} rows", statusCode: 400);
-        try
-        {
-            var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMilliseconds, 0, 30_000));
-            var position = GtidSet.Parse(settings.Database.Engine, request.Position);
-            agent.Wrote(position);
-            // A board that is newer than this daemon may write tables that it does not know.
-            RowKey[] rows = [.. (request.Rows ?? []).Where(row => BoardSchema.Tables.Contains(row.Table))];
-            written.Add(rows);
-            return Results.Ok(await acknowledgements.WaitAsync(position, rows, level, wait, cancel));
-        }
-        catch (FormatException e)
-        {
-            return Results.Problem(e.Message, statusCode: 400);
-        }
     }
 
     private static async Task<IResult> RepairAsync(
@@ -298,8 +266,6 @@ public static class DaemonEndpoints
             ? Results.Bytes(reply)
             : Results.Problem("This was not encrypted with a key of this cluster, or it is too old.", statusCode: 403);
     }
-
-    internal sealed record AckRequest(string Position, string Level, int WaitMilliseconds, RowKey[]? Rows = null, bool OtherZone = false);
 
     internal sealed record TakeRequest(string From, string Origin);
 

@@ -14,13 +14,16 @@ internal sealed class RequireToken(RequestDelegate next, IClusterKeys keys, KeyK
 {
     private const string Scheme = "Bearer ";
 
+    public static string? TokenOf(HttpRequest request) =>
+        request.Headers.Authorization.ToString() is var header && header.StartsWith(Scheme, StringComparison.Ordinal)
+            ? header[Scheme.Length..]
+            : null;
+
     public Task InvokeAsync(HttpContext http)
     {
         if (http.GetEndpoint()?.Metadata.GetMetadata<AllowWithoutToken>() is not null)
             return next(http);
-        var header = http.Request.Headers.Authorization.ToString();
-        var token = header.StartsWith(Scheme, StringComparison.Ordinal) ? header[Scheme.Length..] : null;
-        if (!keys.Current.IsApiToken(token))
+        if (!keys.Current.IsApiToken(TokenOf(http.Request)))
             return Results
                 .Problem(
                     "This call needs the cluster's bearer token. The CLI creates it from the cluster's key file.",
