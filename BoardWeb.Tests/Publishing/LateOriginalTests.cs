@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Publishing.Repeats;
@@ -10,6 +11,7 @@ using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Publishing;
@@ -119,6 +121,35 @@ public sealed class LateOriginalTests(MariaDbStage mariaDb, MySqlStage mysql)
         await ArriveAsync(mariaDb, CopyOf(reply, original, "topic_id", Failed + 1));
         await ShowsAsync(mariaDb, topic, "First", "");
         Assert.Equal(original, (Guid)(await CallAsync(http, $"GET posts/{reply}"))["id"]!);
+    }
+
+    [Fact]
+    public async Task A_new_post_needs_no_query_and_a_reaction_only_that_of_its_table()
+    {
+        // Other tests leave rows from wrong clocks on the shared boards.
+        await using var server = await Server.StartAsync(Connect.Node.Settings.Engine.MariaDB);
+        await BoardNode.CreateRingAsync(server);
+        await using var node = await BoardNode.StartAsync(server, "n1");
+        await node.ReadyAsync();
+        var (ids, feed) = (node.Service<Uuid7>(), node.Service<ChangeFeed>());
+        var originals = ActivatorUtilities.CreateInstance<LateOriginals>(node.App.Services);
+        await originals.ResetAsync(default);
+        await originals.CarryOverAsync(default);
+        var (early, late) = (ids.Next(), ids.Next());
+
+        Assert.Empty(await QueriesAfterAsync(CoreTables.Post, late));
+        var reactions = feed.Followed.Single(table => table.Name == "reaction");
+        Assert.Contains("FROM reaction", Assert.Single(await QueriesAfterAsync(reactions, late)), StringComparison.Ordinal);
+        // This one can be the original of the post that has the reaction.
+        Assert.Contains("FROM reaction", Assert.Single(await QueriesAfterAsync(CoreTables.Post, early)), StringComparison.Ordinal);
+
+        async Task<IReadOnlyCollection<string>> QueriesAfterAsync(Table table, Guid id)
+        {
+            using var trace = new SqlTrace();
+            await originals.ApplyAsync([new(table, Failed, id, [Uuid7.ToBytes(ids.Next())])], default);
+            await originals.CarryOverAsync(default);
+            return trace.Statements;
+        }
     }
 
     [Fact]

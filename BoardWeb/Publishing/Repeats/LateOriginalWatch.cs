@@ -4,7 +4,7 @@ using Connect.BoardWeb.Publishing.Moves;
 
 namespace Connect.BoardWeb.Publishing.Repeats;
 
-/// <summary>Runs <see cref="MoveSettlement"/> and <see cref="LateOriginals"/>. They need no query unless rows have arrived.</summary>
+/// <summary>Runs <see cref="MoveSettlement"/> and <see cref="LateOriginals"/>. New posts alone need no query.</summary>
 public sealed class LateOriginalWatch(MoveSettlement moves, LateOriginals originals) : IJobSource
 {
     /// <summary>The time between two looks.</summary>

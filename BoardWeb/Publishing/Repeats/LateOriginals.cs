@@ -13,7 +13,8 @@ namespace Connect.BoardWeb.Publishing.Repeats;
 /// A node can save a post and fail before another node has it. The repeated request then saves a duplicate, and people use that one until
 /// the original arrives and hides it. This finds such duplicates, and gives the original their replies, edits and so on (docs/adr/0065).
 /// </summary>
-/// <remarks>It starts from the rows that can belong to a duplicate, because they are far fewer than the posts.</remarks>
+/// <remarks>It starts from the rows that can belong to a duplicate, because they are far fewer than the posts. They are later than the
+/// original, so a table is left out unless it has a row that is later than what has arrived. Then a new post needs no query.</remarks>
 public sealed partial class LateOriginals(
     BoardDatabase database,
     ChangeFeed feed,
@@ -32,16 +33,30 @@ public sealed partial class LateOriginals(
     private readonly ConcurrentDictionary<Guid, bool> _topics = new();
     private readonly Lock _gate = new();
 
+    /// <summary>For each table, no row that has arrived has a higher id. It is complete after the first look that follows a
+    /// reset.</summary>
+    private readonly Dictionary<Table, Guid> _ends = [];
+
     /// <summary>The lowest id of the rows that are not checked yet. A duplicate and its rows are later than the original.</summary>
     private Guid? _since;
+
+    /// <summary>The feed has not handed on all rows, so the next look leaves out no table.</summary>
+    private bool _wasReset;
 
     public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
         var since = Guid.AllBitsSet;
         foreach (var change in changes)
         {
-            if (change.Id < since && carried.DependsOn(change.Table))
-                since = change.Id;
+            if (carried.DependsOn(change.Table))
+            {
+                since = change.Id < since ? change.Id : since;
+                Extend(change.Table, change.Id);
+            }
+            // Imported rows do not come themselves. They are earlier than their note.
+            else if (change.Table == CoreTables.ImportNote)
+                foreach (var table in carried.OfPosts.Select(of => of.Table).Append(CoreTables.Topic))
+                    Extend(table, change.Id);
             if (!_topics.IsEmpty)
                 since = change.Values.Where(v => v is { Length: 16 }).Select(Ids.Of).Where(_topics.ContainsKey).Append(since).Min();
         }
@@ -52,7 +67,7 @@ public sealed partial class LateOriginals(
 
     public Task ResetAsync(CancellationToken cancel)
     {
-        Want(Uuid7.LowestAt(time.GetUtcNow() - LookBack));
+        Want(Uuid7.LowestAt(time.GetUtcNow() - LookBack), isReset: true);
         return Task.CompletedTask;
     }
 
@@ -61,30 +76,35 @@ public sealed partial class LateOriginals(
     public async Task CarryOverAsync(CancellationToken cancel)
     {
         Guid since;
+        bool wasReset;
         lock (_gate)
         {
             if (_since is null)
                 return;
             (since, _since) = (_since.Value, null);
+            (wasReset, _wasReset) = (_wasReset, false);
         }
         try
         {
-            foreach (var topic in await FindAsync(CoreTables.Topic, "id", CoreTables.Topic, since, cancel))
+            foreach (var topic in await FindInAsync(CoreTables.Topic, "id", CoreTables.Topic))
             {
                 _topics[topic.Duplicate.Id] = true;
                 await SkipIfInvalidAsync(topic, carried.OfTopicAsync(topic, cancel));
             }
             var posts = new HashSet<Repeat>();
             foreach (var (table, column) in carried.OfPosts.Where(of => of.Table != CoreTables.Mention && feed.Has(of.Table)))
-                posts.UnionWith(await FindAsync(table, column, CoreTables.Post, since, cancel));
+                posts.UnionWith(await FindInAsync(table, column, CoreTables.Post));
             foreach (var post in posts)
                 await SkipIfInvalidAsync(post, carried.OfPostAsync(post, cancel));
         }
         catch
         {
-            Want(since);
+            Want(since, wasReset);
             throw;
         }
+
+        async Task<List<Repeat>> FindInAsync(Table table, string column, Table subjects) =>
+            wasReset || MayHaveRows(table, since) ? await FindAsync(table, column, subjects, since, cancel) : [];
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The rows of the duplicate {Duplicate} cannot be copied, and are skipped.")]
@@ -103,10 +123,26 @@ public sealed partial class LateOriginals(
         }
     }
 
-    private void Want(Guid since)
+    private void Want(Guid since, bool isReset = false)
     {
         lock (_gate)
+        {
             _since = _since < since ? _since : since;
+            _wasReset |= isReset;
+        }
+    }
+
+    private void Extend(Table table, Guid id)
+    {
+        lock (_gate)
+            if (id > _ends.GetValueOrDefault(table))
+                _ends[table] = id;
+    }
+
+    private bool MayHaveRows(Table table, Guid since)
+    {
+        lock (_gate)
+            return table.Followed is null || !_ends.TryGetValue(table, out var end) || end >= since;
     }
 
     /// <summary>The duplicates in <paramref name="subjects"/> that the rows of a table name. Copies of moved posts are left out.</summary>
@@ -135,8 +171,11 @@ public sealed partial class LateOriginals(
                 rows.Where(r => r.Earlier is not null)
                     .Select(r => new Repeat(new(Ids.Of(r.Later!), r.Origin!.Value), new(Ids.Of(r.Earlier!), r.EarlierOrigin!.Value)))
             );
-            if (rows.Count < AtOnce || since == (since = rows.Max(r => Ids.Of(r.Id))))
+            var end = rows.Select(r => Ids.Of(r.Id)).Append(since).Max();
+            Extend(table, end);
+            if (rows.Count < AtOnce || end == since)
                 return [.. found.GroupBy(r => r.Duplicate).Select(same => same.MinBy(r => r.Original.Id)!)];
+            since = end;
         }
     }
 }
