@@ -32,6 +32,8 @@ public sealed class SignUps(BoardDatabase database, ChangeFeed feed, TimeProvide
         feed.Versions.Of(account, CoreTables.Decision)
     );
 
+    private readonly Cache<Table, bool> _hasRows = new(int.MaxValue, feed.Versions, (_, _) => feed.Versions.Of(CoreTables.Account));
+
     /// <summary>A number that people at one address share. About 65,000 IPv4 addresses have each, so it names none.</summary>
     public static int NetworkOf(IPAddress? address) =>
         Math.Max(1, (int)BinaryPrimitives.ReadUInt16BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(LimitedClient.AddressOf(address)))));
@@ -42,6 +44,15 @@ public sealed class SignUps(BoardDatabase database, ChangeFeed feed, TimeProvide
 
     public async Task<Dictionary<Guid, SignUp?>> OfAsync(IEnumerable<Guid> accounts, CancellationToken cancel) =>
         feed.Has(CoreTables.SignUp) ? await _known.GetAllAsync(accounts, ReadAsync, cancel) : [];
+
+    /// <summary>True if anybody has signed up by themselves.</summary>
+    public async ValueTask<bool> AnyAsync(CancellationToken cancel) =>
+        feed.Has(CoreTables.SignUp)
+        && await _hasRows.GetAsync(
+            CoreTables.SignUp,
+            () => database.ReadAsync(c => c.QueryOnce<byte[]>("SELECT id FROM sign_up LIMIT 1").Count > 0),
+            cancel
+        );
 
     /// <summary>The number of sign-ups within <see cref="BurstLasts"/> if there was a burst in that time; otherwise 0.</summary>
     public async Task<int> InBurstAsync(CancellationToken cancel)

@@ -40,6 +40,10 @@ internal static class ComparedPosts
         return [.. rows.Select(row => (Ids.Of(row.Id), Ids.Of(row.Topic), Ids.Of(row.Author))).Reverse()];
     }
 
+    /// <summary>The lowest id above this one; null if there is none.</summary>
+    public static Guid? FirstAfter(DbConnection connection, Guid id) =>
+        connection.QueryOnce<byte[]>($"SELECT id FROM post WHERE id > 0x{id:N} ORDER BY id LIMIT 1") is [var next] ? Ids.Of(next) : null;
+
     /// <summary>Erased posts, and those that have moved away, are left out.</summary>
     public static Dictionary<Guid, ComparedPost> Read(DbConnection connection, DecisionReader decisions, Guid[] posts)
     {

@@ -30,6 +30,13 @@ public sealed class Newcomers(SignUps signUps, NewMembers members, RowDates date
     public async Task<bool> VouchesAsync(Guid member, CancellationToken cancel) =>
         await signUps.OfAsync(member, cancel) is null || await members.HasPublishedAsync(member, PostsToVouch, cancel);
 
+    /// <summary>True if further posts of this author cannot change how far the board trusts this one.</summary>
+    public async Task<bool> IsSettledAsync(Guid author, Guid post, CancellationToken cancel) =>
+        IsYoung(author, post) || await VouchesAsync(author, cancel);
+
+    /// <summary>False on a board whose people were all invited, imported or created by programs.</summary>
+    public ValueTask<bool> CanExistAsync(CancellationToken cancel) => signUps.AnyAsync(cancel);
+
     private bool IsYoung(Guid account, Guid? post) =>
         (post is { } id ? Uuid7.TimeOf(id) : time.GetUtcNow()) - Uuid7.TimeOf(dates.Of(account)) < TimeSpan.FromDays(Days);
 }

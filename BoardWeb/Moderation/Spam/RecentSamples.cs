@@ -1,111 +1,156 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Search;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation.Spam;
 
-/// <summary>The recent posts in the places that every member can read. Nothing is read until a newcomer writes.</summary>
+/// <summary>
+/// The recent posts in the places that every member can read. The feed says which they are, and drops the samples that change. Texts are
+/// read in groups or when a newcomer writes, so that a post alone causes no query.
+/// </summary>
 public sealed class RecentSamples(
     BoardDatabase database,
-    DecisionReader decisions,
+    SampleReader reader,
     TopicDirectory directory,
     Newcomers newcomers,
+    BoardSettingsReader settings,
+    SearchIndexer search,
     Versions versions,
-    Prints prints,
     TimeProvider time
-)
+) : IProjection, IJobSource, IDisposable
 {
     /// <summary>They limit the work for each post of a newcomer.</summary>
     public const int MaxPosts = 5000,
         Days = 30;
 
-    /// <summary>The number of texts in one query.</summary>
-    private const int AtOnce = 200;
+    /// <summary>The number of texts in one query. The job leaves fewer unread.</summary>
+    public const int AtOnce = 100;
 
     /// <summary>A member who is named nowhere.</summary>
     internal static readonly Viewer AnyMember = Viewer.Guest with { IsMember = true };
 
-    private static readonly Table[] Changing = [CoreTables.Decision, CoreTables.PostRevision, .. CoreTables.All.Where(t => t.IsPartOfPost)];
+    /// <summary>The pause after a query of the job: for new posts, which limits its work in a flood, and for those of a new fill.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2),
+        PauseAfterFill = TimeSpan.FromMilliseconds(100);
 
-    private readonly Cache<(Guid Id, Guid Topic, Guid Author), Sample?> _known = new(2 * MaxPosts, versions, (post, _) =>
-        versions.OfAny([post.Id, post.Topic, post.Author], Changing)
-    );
+    private readonly SampleWindow _window = new(versions, MaxPosts);
+
+    /// <summary>For each query, so that callers share its result.</summary>
+    private readonly SemaphoreSlim _turn = new(1, 1);
+
+    public IEnumerable<Job> Jobs => [new("samples of posts", Pause, ReadAheadAsync)];
+
+    /// <summary>The samples that are in memory.</summary>
+    public IEnumerable<Sample> Kept => (_window.Posts(Horizon) ?? []).Select(post => post.Read?.Sample).OfType<Sample>();
+
+    private Guid Horizon => Uuid7.Horizon(time.GetUtcNow());
+
+    private Guid First => Uuid7.LowestAt(time.GetUtcNow().AddDays(-Days));
 
     /// <summary>Oldest first.</summary>
     public async Task<List<Sample>> ReadAsync(CancellationToken cancel)
     {
-        var now = time.GetUtcNow();
-        var (first, last) = (Uuid7.LowestAt(now.AddDays(-Days)), Uuid7.Horizon(now));
-        var posts = await database.ReadAsync(c => ComparedPosts.Between(c, first, last, MaxPosts), cancel);
         var topics = await directory.CurrentAsync(cancel);
+        var posts = (await PostsAsync(cancel)).FindAll(IsComparedIn(topics));
+        var known = posts.ConvertAll(post => post.Read);
+        foreach (var some in Enumerable.Range(0, posts.Count).Where(i => known[i] is null).Chunk(AtOnce))
+        foreach (var (i, read) in some.Zip(await LoadAsync(Array.ConvertAll(some, i => posts[i]), cancel)))
+            known[i] = read;
+        return [.. known.Select(read => read!.Sample).OfType<Sample>()];
+    }
+
+    public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    {
+        _window.Apply(changes, Horizon);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>The versions have counted the reset, which empties the window.</summary>
+    public Task ResetAsync(CancellationToken cancel) => ApplyAsync([], cancel);
+
+    public void Dispose() => _turn.Dispose();
+
+    /// <summary>Reads a group of texts, the latest first, so that no newcomer waits for thousands.</summary>
+    private async Task<TimeSpan?> ReadAheadAsync(CancellationToken cancel)
+    {
+        var isComplete = _window.IsComplete(Horizon);
+        // The search counts the posts of an author.
+        var isWanted = settings.Current.Spam.HasRules && search.IsComplete && (!isComplete || _window.CountUnread() >= AtOnce);
+        if (!isWanted || !await newcomers.CanExistAsync(cancel))
+            return null;
+        var posts = await PostsAsync(cancel);
+        // During an import, the window is emptied again before its texts could be used.
+        if (!isComplete)
+            return null;
+        var isCompared = IsComparedIn(await directory.DecidedAsync(cancel));
+        var unread = posts.FindAll(post => post is { Read: null, IsPassedOver: false });
+        unread.ForEach(post => post.IsPassedOver = !isCompared(post));
+        var some = unread.Where(post => !post.IsPassedOver).TakeLast(AtOnce).ToList();
+        await newcomers.PrepareAsync(some.Select(post => post.Key.Author).Distinct(), cancel);
+        // A sample keeps the trust that its author had when it was read.
+        foreach (var post in some)
+            post.IsPassedOver = !await newcomers.IsSettledAsync(post.Key.Author, post.Key.Id, cancel);
+        await LoadAsync([.. some.Where(post => !post.IsPassedOver)], cancel);
+        return some.Exists(post => post.IsOld) ? PauseAfterFill : null;
+    }
+
+    private Predicate<RecentPost> IsComparedIn(TopicTable topics)
+    {
+        var (first, last) = (First, Horizon);
         var closed = topics.ChannelsClosedTo(AnyMember).Append(Conversations.Channel).ToHashSet();
-        var samples = new List<Sample>();
-        foreach (var some in posts.Where(post => IsOpen(topics.ShownEntryOf(Viewer.Staff, post.Topic))).Chunk(AtOnce))
-        {
-            var found = await _known.GetAllAsync(some, LoadAsync, cancel);
-            samples.AddRange(some.Select(post => found.GetValueOrDefault(post)).OfType<Sample>());
-        }
-        return samples;
-
-        bool IsOpen(TopicEntry? topic) => topic is not null && topic.Audience.Includes(AnyMember) && !closed.Contains(topic.Channel);
+        return post =>
+            post.Key.Id >= first
+            && post.Key.Id <= last
+            && topics.ShownEntryOf(Viewer.Staff, post.Key.Topic) is { } topic
+            && topic.Audience.Includes(AnyMember)
+            && !closed.Contains(topic.Channel);
     }
 
-    /// <summary>Null if the post says nothing about spam.</summary>
-    private static Trust? TrustOf(ComparedPost post, bool isOfNewcomer, bool isHidden) =>
-        post.Review switch
-        {
-            { Length: > 0 } value when !Approval.IsOfReview(value) => null,
-            _ when post.IsDeleted || post.IsRemoved || isHidden || post.Review == Approval.Rejected => isOfNewcomer ? Trust.Gone : null,
-            Approval.Approved when !post.IsEditedSinceReview => Trust.Approved,
-            null or Approval.Approved => isOfNewcomer ? Trust.Newcomer : Trust.Member,
-            _ => isOfNewcomer ? Trust.Held : null,
-        };
+    private async Task<List<RecentPost>> PostsAsync(CancellationToken cancel) =>
+        _window.Posts(Horizon) ?? await InTurnAsync(async () => _window.Posts(Horizon) ?? await FillAsync(), cancel);
 
-    private async Task<Dictionary<(Guid Id, Guid Topic, Guid Author), Sample?>> LoadAsync(List<(Guid Id, Guid Topic, Guid Author)> wanted)
+    private async Task<List<RecentPost>> FillAsync()
     {
-        var posts = await database.ReadAsync(c => ComparedPosts.Read(c, decisions, [.. wanted.Select(post => post.Id)]));
-        await newcomers.PrepareAsync(wanted.Select(post => post.Author).Distinct(), CancellationToken.None);
-        var samples = wanted.ToDictionary(key => key, _ => (Sample?)null);
-        var details = await prints.DetailsOfAsync(posts.Keys, CancellationToken.None);
-        foreach (var channel in wanted.Where(key => posts.ContainsKey(key.Id)).GroupBy(key => directory.Known.ChannelOf(key.Topic)))
-        {
-            var printOf = await prints.InAsync(channel.Key, CancellationToken.None);
-            foreach (var key in channel)
-                samples[key] = await SampleAsync(key, posts[key.Id], details.GetValueOrDefault(key.Id), printOf);
-        }
-        return samples;
+        var (first, last) = (First, Horizon);
+        _window.BeginFill(last);
+        var (posts, ahead) = await database.ReadAsync(c =>
+            (ComparedPosts.Between(c, first, last, MaxPosts), ComparedPosts.FirstAfter(c, last))
+        );
+        return _window.Fill(posts, ahead);
     }
 
-    private async Task<Sample?> SampleAsync(
-        (Guid Id, Guid Topic, Guid Author) key,
-        ComparedPost post,
-        string? details,
-        Func<string, TextPrint> printOf
-    )
+    private Task<ReadSample[]> LoadAsync(RecentPost[] posts, CancellationToken cancel) =>
+        InTurnAsync(
+            async () =>
+            {
+                // Somebody else may have read them meanwhile.
+                var (since, known) = (versions.Now, Array.ConvertAll(posts, post => post.Read));
+                var missing = Enumerable.Range(0, posts.Length).Where(i => known[i] is null).ToList();
+                var found = missing.Count == 0 ? [] : await reader.ReadAsync(missing.ConvertAll(i => posts[i].Key));
+                foreach (var i in missing)
+                    _window.Keep(posts[i], known[i] = new(found[posts[i].Key], since));
+                return Array.ConvertAll(known, read => read!);
+            },
+            cancel
+        );
+
+    private async Task<TResult> InTurnAsync<TResult>(Func<Task<TResult>> query, CancellationToken cancel)
     {
-        var (topic, cancel) = (directory.Known.ShownEntryOf(Viewer.Staff, key.Topic), CancellationToken.None);
-        var signUp = await newcomers.FindAsync(key.Author, key.Id, cancel);
-        // Closing an account erases its sign-up, which must not make its posts trusted.
-        if (TrustOf(post, signUp is not null || post.HasClosedAuthor, topic?.Hidden != false) is not { } trust)
-            return null;
-        // Later edits by members do not vouch for it. It has the id of the edit, so that no wave lists the post and bans its author.
-        foreach (var (edit, by, isOpen) in post.Contributions.Where(edit => edit.By != key.Author))
-            if (await newcomers.FindAsync(by, edit, cancel) is var editor && (editor is not null || !isOpen))
-                return new(edit, key.Topic, by, editor?.Network ?? 0, printOf(post.Body).Whole.Without(printOf(post.Original).Whole));
-        if (trust == Trust.Member && !await newcomers.VouchesAsync(key.Author, cancel))
-            return null;
-        var print = printOf($"{(post.OpensTopic ? topic?.Title : null)}\n{details}\n{post.Body}");
-        return new(key.Id, key.Topic, key.Author, signUp?.Network ?? 0, print, trust)
+        if (!await database.WaitAsync(_turn, cancel))
+            throw new DatabaseUnavailableException($"{database.Server} does not answer.");
+        try
         {
-            IsSecret =
-                post.Review != Approval.Approved
-                && post.FirstReview is not (null or Approval.OfRepeatedText or Approval.OfRepeatedLink or Approval.OfReports),
-        };
+            return await query();
+        }
+        finally
+        {
+            _turn.Release();
+        }
     }
 }

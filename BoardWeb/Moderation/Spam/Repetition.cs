@@ -57,7 +57,7 @@ public sealed class Repetition
     /// <summary>Its leads that are not at home on the board.</summary>
     private readonly Marks _strange;
 
-    private readonly ILookup<Guid, Sample> _topics;
+    private readonly Lazy<ILookup<Guid, Sample>> _topics;
 
     /// <summary>The public posts of its author, by their topic.</summary>
     private readonly ILookup<Guid, Sample> _published;
@@ -80,18 +80,19 @@ public sealed class Repetition
         var spread = sample.Print.Named.Without(sample.Print.Whole.Leads).Where(contact => IsSpread(contact, recent));
         _print = Unvouched((_isWhole ? sample.Print.Whole : WithOwnCitedLeads(sample, recent)).With(spread), recent);
         var isInClass = sample.Network != 0 && recent.Where(IsNeighbour).DistinctBy(other => other.Author).Count() < MaxClass;
-        _topics = recent.Where(post => post.Trust != Trust.Gone).ToLookup(post => post.Topic);
+        _topics = new(() => recent.Where(post => post.Trust != Trust.Gone).ToLookup(post => post.Topic));
         _published = recent.Where(post => post.Author == sample.Author && post.Trust == Trust.Newcomer).ToLookup(post => post.Topic);
         _strange = _print.Leads.Where(lead => !IsOfRegular(lead, recent) && !IsDiscussed(lead, recent));
-        var isInDiscussion = IsInDiscussion(sample);
-        var related = recent
-            .Select(other => (Other: other, Shared: SharedWith(other), HasLead: _strange.SharedWith(other.Print.Named) > 0))
-            .ToLookup(each => each.Shared is not null || each.HasLead);
-        var usual = new Lazy<Marks>(() => UsualIn([.. related[false].Select(each => each.Other)]));
-        foreach (var (other, shared, hasLead) in related[true].Where(each => !each.Other.IsTrusted))
+        // Most texts are like no other one, and need neither of these.
+        var isInDiscussion = new Lazy<bool>(() => IsInDiscussion(sample));
+        var usual = new Lazy<Marks>(() => UsualIn([.. recent.Where(other => SharedWith(other) is null && !HasStrangeLead(other))]));
+        foreach (var other in recent.Where(other => !other.IsTrusted))
         {
+            var (shared, hasLead) = (SharedWith(other), HasStrangeLead(other));
+            if (shared is null && !hasLead)
+                continue;
             var isAlike = shared is not null && (hasLead || shared.SharedWith(usual.Value) <= MaxUsual * shared.Count);
-            if (isInDiscussion && !hasLead && !HasSamePitch(other) && Share(sample.Print.Words, other.Print.Words, 4) < 0.5)
+            if (isInDiscussion.Value && !hasLead && !HasSamePitch(other) && Share(sample.Print.Words, other.Print.Words, 4) < 0.5)
                 continue;
             var isOwn = other.Author == sample.Author;
             // People repeat their signature, and write on about their subject.
@@ -113,19 +114,20 @@ public sealed class Repetition
         || Matches.Count(match => match.IsCopy || (match.IsAlike && match.HasLead)) >= 3;
 
     /// <summary>Most of the words are the same, or a long passage is.</summary>
-    private static bool IsCopy(TextPrint a, TextPrint b)
-    {
-        var words = a.Words.SharedWith(b.Words);
-        return words >= 4
-            && (
-                words >= 0.6 * Math.Max(a.Words.Count, b.Words.Count)
-                || a.Pairs.SharedWith(b.Pairs) >= Math.Max(6, 0.4 * Math.Min(a.Pairs.Count, b.Pairs.Count))
-            );
-    }
+    private static bool IsCopy(TextPrint a, TextPrint b) => IsCopy(a, b, a.Words.SharedWith(b.Words));
+
+    /// <param name="words">The number of their shared words.</param>
+    private static bool IsCopy(TextPrint a, TextPrint b, int words) =>
+        words >= 4
+        && (
+            words >= 0.6 * Math.Max(a.Words.Count, b.Words.Count)
+            || a.Pairs.SharedWith(b.Pairs) >= Math.Max(6, 0.4 * Math.Min(a.Pairs.Count, b.Pairs.Count))
+        );
 
     /// <summary>The cosine of two sets; 0 if they share too few.</summary>
-    private static double Share(Marks a, Marks b, int least) =>
-        a.SharedWith(b) is var shared && shared >= least ? shared / Math.Sqrt(a.Count * b.Count) : 0;
+    private static double Share(Marks a, Marks b, int least) => Share(a, b, least, a.SharedWith(b));
+
+    private static double Share(Marks a, Marks b, int least, int shared) => shared >= least ? shared / Math.Sqrt(a.Count * b.Count) : 0;
 
     private static bool IsShort(Sample post) => post.Print is { Words.Count: <= 50, Leads.Count: > 0 };
 
@@ -198,7 +200,8 @@ public sealed class Repetition
 
     /// <summary>It answers somebody in its topic or gets an answer, or a post without leads says the same thing in other words.</summary>
     private bool IsInDiscussion(Sample post) =>
-        _topics[post.Topic]
+        _topics
+            .Value[post.Topic]
             .TakeLast(MaxOfTopic)
             .Any(other =>
                 other.Author != post.Author
@@ -242,6 +245,8 @@ public sealed class Repetition
         return _print.Words.With(_print.Pitch).Where(word => unrelated.Where(post => post.Print.Words.Has(word)).Skip(least - 1).Any());
     }
 
+    private bool HasStrangeLead(Sample other) => _strange.SharedWith(other.Print.Named) > 0;
+
     private bool IsNeighbour(Sample other) => other.Network == _sample.Network;
 
     /// <summary>Somebody who quotes the author, with their signature, has not written the same.</summary>
@@ -259,15 +264,18 @@ public sealed class Repetition
         var theirs = PrintOf(other);
         var (factor, fewest) = other.Trust is Trust.Held or Trust.Gone ? (0.75, 1) : (1, 2);
         var bothLead = _strange.Count > 0 && theirs.Leads.Count > 0;
+        var words = _print.Words.SharedWith(theirs.Words);
         var isVariation = bothLead
-            ? Share(_print.Words, theirs.Words, 3) >= 0.26 * factor || Share(_print.Words, theirs.Words, fewest) >= 0.5
-            : Share(_print.Words, theirs.Words, 4) >= 0.4 * factor || Share(_print.Words, theirs.Words, fewest + 2) >= 0.7;
-        if (isVariation || IsCopy(_print, theirs))
+            ? OfWords(3) >= 0.26 * factor || OfWords(fewest) >= 0.5
+            : OfWords(4) >= 0.4 * factor || OfWords(fewest + 2) >= 0.7;
+        if (isVariation || IsCopy(_print, theirs, words))
             return _print.Words.Where(theirs.Words.Has);
         return
             (bothLead && (Share(_print.Pitch, theirs.Pitch, 3) >= 0.3 * factor || Share(_print.Pitch, theirs.Pitch, 2) >= 0.7))
             || HasSamePitch(other)
             ? _print.Pitch.Where(theirs.Pitch.Has)
             : null;
+
+        double OfWords(int least) => Share(_print.Words, theirs.Words, least, words);
     }
 }

@@ -101,7 +101,6 @@ public sealed class SpamReview(
     {
         if (!settings.Current.Spam.HasRules)
             return null;
-        var saved = known.Append(sample).ToLookup(post => post.Author);
         List<Sample> others;
         var own = (At: time.GetTimestamp(), Sample: sample);
         lock (_gate)
@@ -111,7 +110,10 @@ public sealed class SpamReview(
             _underWay.Add(own);
         }
         // An author's own texts can be earlier attempts to send this one.
-        others.RemoveAll(other => other.Author == sample.Author || saved[other.Author].Any(post => post.Print.IsSame(other.Print)));
+        others.RemoveAll(other => other.Author == sample.Author);
+        var authors = others.Select(other => other.Author).ToHashSet();
+        var saved = known.Where(post => authors.Contains(post.Author)).ToLookup(post => post.Author);
+        others.RemoveAll(other => saved[other.Author].Any(post => post.Print.IsSame(other.Print)));
         if (new Repetition(sample, [.. known, .. others]) is not { IsSuspect: true } repetition)
             return null;
         lock (_gate)
