@@ -190,6 +190,7 @@ public static class Board
                 traffic.Answered(context, Stopwatch.GetElapsedTime(began));
             }
         );
+        app.Services.GetService<WarmUp>()?.EnterAt(app); // after the counting of requests
         app.UseMiddleware<TrustedProxies>();
         app.UseHsts();
         app.UseBoardHeaders(settings.Name);

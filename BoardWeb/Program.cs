@@ -1,4 +1,5 @@
 using Connect.BoardWeb;
+using Connect.BoardWeb.Api.Health;
 using Connect.BoardWeb.Data.Changes;
 using Connect.Node;
 using Connect.Node.Database;
@@ -21,7 +22,7 @@ try
             var settings = NodeSettings.Load(file);
             OwnAddress.Require(settings);
             using (new IdleMemory())
-                await Board.Build(settings).RunAsync();
+                await Board.Build(settings, WarmUp.Add).RunAsync();
             return 0;
         case ["found", "--settings", var file, "--token-file", var token]:
             Console.WriteLine(await RingCreator.CreateAsync(NodeSettings.Load(file), Path.GetFullPath(token)));

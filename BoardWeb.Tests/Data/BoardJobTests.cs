@@ -19,7 +19,7 @@ public sealed class BoardJobTests(MariaDbStage stage)
     [
         ("It runs the jobs.", ["JobRunner"]),
         ("Readiness depends on its timing.", ["DaemonProbe", "DatabaseProbe", "FeedPace", "Heartbeats", "LiveStreamCloser", "PauseWatch"]),
-        ("The board needs it before its first answer.", ["KeyRingReader", "RightsKeeper", "RingSettingsWatch"]),
+        ("The board needs it before its first answer.", ["KeyRingReader", "RightsKeeper", "RingSettingsWatch", "WarmUp"]),
         (
             "It takes work from a queue.",
             ["ArrivalWatch", "CallbackScheduler", "DisplacedPictures", "LastVisits", "Outbox", "PreviewWork", "ReadMarks", "WriteBatcher"]

@@ -299,6 +299,8 @@ public static class Identity
     {
         protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
         {
+            if (Context.Features.Get<Rehearsal>() is { } rehearsal)
+                return AuthenticateResult.Success(new(rehearsal.User, Bearer));
             if (TokenOf(Request) is not { } token || token.StartsWith(CollectionTokenPrefix, StringComparison.Ordinal))
                 return AuthenticateResult.NoResult();
             var address = LimitedClient.AddressOf(Context.Connection.RemoteIpAddress);

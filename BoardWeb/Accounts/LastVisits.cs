@@ -75,6 +75,7 @@ public sealed class LastVisits(
     {
         if (
             Identity.AccountOf(context.User) is { } account
+            && account != Rehearsal.Account
             && context.GetEndpoint()?.Metadata.GetMetadata<PageActionDescriptor>() is not null
         )
         {

@@ -23,7 +23,8 @@ public sealed class Readiness(
     FeedPace pace,
     RightsKeeper rights,
     TopicRenewal renewal,
-    IHostApplicationLifetime lifetime
+    IHostApplicationLifetime lifetime,
+    WarmUp? warmUp = null
 )
 {
     internal const string OtherRing = "The database server of this node has the data of another board. Run connect status.";
@@ -39,6 +40,9 @@ public sealed class Readiness(
             reasons.Add(fault);
         else if (daemon.WhyOnlyRead is null && heartbeats.Report is { CannotRead: null, CannotWrite: { } write })
             reasons.Add($"Posts cannot be written: {write.Reason}");
+        // A board that is only cold stays readable, so it gets traffic if no other one is ready.
+        if (reasons.Count == 0 && warmUp is { KeepsTrafficAway: true })
+            reasons.Add("The web server is warming up.");
         return reasons;
     }
 
@@ -105,7 +109,9 @@ public static class HealthEndpoints
         PathString[] open = ["/health", "/metrics", "/error"];
         app.Use(
             (context, next) =>
-                readiness.MayBeOutdated && !open.Any(path => context.Request.Path.StartsWithSegments(path))
+                readiness.MayBeOutdated
+                && !open.Any(path => context.Request.Path.StartsWithSegments(path))
+                && context.Features.Get<Rehearsal>() is null
                     ? throw new NodeBusyException(daemon.WhyNotCaughtUp)
                     : next(context)
         );

@@ -126,7 +126,29 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     private async Task<WriteResult> CheckAsync(Write write)
     {
         await _check.Value.CheckAsync(write.Actor, write.Rows(_ids.Next));
-        return await Enqueue(write);
+        return await (write.Actor.Account == Rehearsal.Account ? RehearseAsync(write) : Enqueue(write));
+    }
+
+    /// <summary>Runs the code and the queries of a first write, without the INSERT. It uses neither the writer's connection nor its state,
+    /// because the node may not be writable yet.</summary>
+    private async Task<WriteResult> RehearseAsync(Write write)
+    {
+        var pending = new Pending(write);
+        pending.MakeRows(new(TimeProvider.System));
+        pending.Acts = ActRecording.Of(write.Actor, pending.Rows);
+        await _database.ReadAsync(connection =>
+        {
+            var origin = LocalServer.Ask(connection, _database.Engine).ServerId;
+            InsertCommand(connection, [.. pending.Rows], write.UniqueValue is { } unique ? [unique] : [], origin).Dispose();
+            return LocalServer.IdsAhead(connection, Origin, pending.Made);
+        });
+        // Every node has the empty position, so this only opens the connection.
+        if (_settings.Acknowledge != Acknowledgement.Local)
+            await ((Task)_daemon.AckAsync("", [], _settings.Acknowledge, TimeSpan.Zero, default)).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing
+            );
+        pending.Succeed("", new(true, 0, 0, []));
+        return await pending.Result;
     }
 
     private Task<WriteResult> Enqueue(Write write)
@@ -536,7 +558,23 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// transaction.</param>
     private string Insert(DbConnection connection, List<NewRow> rows, List<UniqueValue> absent)
     {
-        using var command = connection.CreateCommand();
+        using var command = InsertCommand(connection, rows, absent, Origin ?? _server!.ServerId);
+        try
+        {
+            return _server!.OwnPart((string)command.ExecuteScalar()!);
+        }
+        catch (DbException)
+        {
+            // An error leaves the transaction open. If the connection is broken, it is discarded instead.
+            if (connection.State == System.Data.ConnectionState.Open)
+                connection.Execute("ROLLBACK");
+            throw;
+        }
+    }
+
+    private DbCommand InsertCommand(DbConnection connection, List<NewRow> rows, List<UniqueValue> absent, long origin)
+    {
+        var command = connection.CreateCommand();
         var sql = new StringBuilder();
         foreach (var values in absent.GroupBy(u => (u.Table, u.Column), u => u.Value))
             sql.Append($"SELECT (SELECT 1 UNION ALL SELECT 1 FROM {values.Key.Table} WHERE {values.Key.Column} IN (")
@@ -555,7 +593,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
                 sql.Append(first ? "(" : ",(")
                     .Append(Bind(Uuid7.ToBytes(row.Id)))
                     .Append(',')
-                    .Append(row.IsImported ? ImportedRow.Origin : Origin ?? _server!.ServerId);
+                    .Append(row.IsImported ? ImportedRow.Origin : origin);
                 foreach (var value in row.Values)
                     sql.Append(',').Append(Bind(value));
                 sql.Append(')');
@@ -565,17 +603,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         }
         sql.Append("COMMIT;").Append(LocalServer.PositionAfterCommit(_database.Engine));
         command.CommandText = sql.ToString();
-        try
-        {
-            return _server!.OwnPart((string)command.ExecuteScalar()!);
-        }
-        catch (DbException)
-        {
-            // An error leaves the transaction open. If the connection is broken, it is discarded instead.
-            if (connection.State == System.Data.ConnectionState.Open)
-                connection.Execute("ROLLBACK");
-            throw;
-        }
+        return command;
 
         string Bind(object? value)
         {

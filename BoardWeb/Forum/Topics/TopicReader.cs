@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Globalization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
@@ -411,7 +412,7 @@ public sealed class TopicReader(
     }
 
     /// <summary>The topic as if it had no posts.</summary>
-    private TopicView View(dynamic row, Guid id, IReadOnlyDictionary<Guid, SubjectState> states)
+    private TopicView View(IDictionary<string, object?> row, Guid id, IReadOnlyDictionary<Guid, SubjectState> states)
     {
         var state = states.GetValueOrDefault(id, SubjectState.Empty);
         if (
@@ -423,24 +424,24 @@ public sealed class TopicReader(
             var hidden = ofMerge with { Id = entry.Merge!.HiddenBy ?? ofMerge.Id, Value = entry.Hidden ? DecisionProperty.Yes : "" };
             state = new(state.All.Select(d => d == ofMerge ? hidden : d));
         }
-        var channel = DecisionProperty.ChannelOf(state.Text(DecisionProperty.Channel), Ids.Of((byte[])row.channel_id));
-        var author = Shown((Ids.Of((byte[])row.author_id), Name((string?)row.author, (byte[])row.author_id)));
+        var channel = DecisionProperty.ChannelOf(state.Text(DecisionProperty.Channel), Ids.Of((byte[])row["channel_id"]!));
+        var author = Shown((Ids.Of((byte[])row["author_id"]!), Name((string?)row["author"], (byte[])row["author_id"]!)));
         return new(
             id,
             channel,
-            state.Text(DecisionProperty.Title) ?? (string)row.title,
+            state.Text(DecisionProperty.Title) ?? (string)row["title"]!,
             author.Id,
             author.Name,
-            (long)row.node,
+            Convert.ToInt64(row["node"], CultureInfo.InvariantCulture),
             id,
             author.Name,
             state
         )
         {
             CreatedAt = Uuid7.TimeOf(dates.Of(id)),
-            HeldFor = state.Text(DecisionProperty.Review) is null ? null : Ids.Of((byte[])row.author_id),
+            HeldFor = state.Text(DecisionProperty.Review) is null ? null : Ids.Of((byte[])row["author_id"]!),
             Kind = kinds.FirstOrDefault(kind => state[kind.Name] is not null),
-            Removal = row.removal_id is byte[] removal ? new(Ids.Of(removal), Approval.Removed, (string)row.removal_reason) : null,
+            Removal = row["removal_id"] is byte[] removal ? new(Ids.Of(removal), Approval.Removed, (string)row["removal_reason"]!) : null,
         };
 
         (Guid Id, string Name) Shown((Guid Id, string Name) stored) =>

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
 
 namespace Connect.BoardWeb.Web.Overload;
 
@@ -78,7 +79,7 @@ public sealed class RequestAdmission
             Rank.SigningIn => _arrivingToSignIn,
             _ => _arrivingGuests,
         };
-        return room.Waiting > 0 || IsBusy() ? AfterBacklogAsync(room, context) : new(true);
+        return (room.Waiting > 0 || IsBusy()) && context.Features.Get<Rehearsal>() is null ? AfterBacklogAsync(room, context) : new(true);
     }
 
     /// <summary>Refuses a request that <see cref="BeginWorkAsync"/> would refuse now, before it waits for anything else.</summary>

@@ -1,0 +1,60 @@
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.KeyRing;
+
+namespace Connect.BoardWeb.Api.Health;
+
+/// <summary>
+/// Sends the <see cref="WarmUpRequests"/> once, while the node catches up, and keeps traffic away meanwhile. Otherwise the first posts
+/// would wait for seconds while code is compiled and connections are opened (docs/adr/0037).
+/// </summary>
+public sealed class WarmUp(IServiceProvider services, ILogger<WarmUp> log) : BackgroundService
+{
+    private static readonly TimeSpan KeysEvery = TimeSpan.FromMilliseconds(50);
+
+    private readonly TaskCompletionSource<RequestDelegate> _pipeline = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _isOver;
+
+    /// <summary>After this time, the board gets traffic although it is still warming up.</summary>
+    public TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(5);
+
+    public bool KeepsTrafficAway => !_isOver;
+
+    /// <summary>Each request with its status, after the end.</summary>
+    public IReadOnlyList<(string Request, int Status)> Answers { get; private set; } = [];
+
+    /// <summary>A board without it is ready at once, as tests need it.</summary>
+    public static void Add(IServiceCollection services) =>
+        services.AddSingleton<WarmUp>().AddHostedService(p => p.GetRequiredService<WarmUp>());
+
+    /// <summary>The requests pass all middleware after this place.</summary>
+    public void EnterAt(IApplicationBuilder app) =>
+        app.Use(next =>
+        {
+            _pipeline.TrySetResult(next);
+            return next;
+        });
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            // Without these, the board is not ready anyway.
+            var pipeline = await _pipeline.Task.WaitAsync(stoppingToken);
+            await services.GetRequiredService<ChangeFeed>().Started.WaitAsync(stoppingToken);
+            while (!services.GetRequiredService<KeyRingReader>().Usable)
+                await Task.Delay(KeysEvery, stoppingToken);
+            using var late = new CancellationTokenSource(Limit);
+            using var ending = late.Token.Register(() => _isOver = true);
+            Answers = await new WarmUpRequests(services, pipeline).SendAllAsync(stoppingToken);
+        }
+        catch (Exception e)
+        {
+            if (!stoppingToken.IsCancellationRequested)
+                log.LogWarning("The web server could not warm up, so its first requests are slower: {Reason}", e.Message);
+        }
+        finally
+        {
+            _isOver = true;
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using System.Net;
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Publishing;
+using Microsoft.AspNetCore.Antiforgery;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Options;
+
+namespace Connect.BoardWeb.Api.Health;
+
+/// <summary>The usual requests of a member who does not exist (<see cref="Rehearsal"/>). They stay in the process, and their answers are
+/// discarded.</summary>
+internal sealed class WarmUpRequests(IServiceProvider services, RequestDelegate pipeline)
+{
+    private const string Text = "A **first** post.\n\n> A quote\n\n- and a list",
+        Session = CookieAuthenticationDefaults.AuthenticationScheme;
+
+    /// <summary>So many of the latest topics are tried for one that takes replies.</summary>
+    private const int MaxTopics = 20;
+
+    private readonly List<(string Request, int Status)> _answers = [];
+
+    private ClaimsPrincipal User { get; } = Member(services.GetRequiredService<TimeProvider>().GetUtcNow());
+
+    /// <summary>Posts come first, because they take longest on a cold board.</summary>
+    public async Task<List<(string Request, int Status)>> SendAllAsync(CancellationToken cancel)
+    {
+        var channels = await services.GetRequiredService<ChannelReader>().AllAsync(User, cancel);
+        var topic = await FindTopicAsync(channels, cancel);
+        // Its own member has neither a token nor rows.
+        var accounts = services.GetRequiredService<AccountReader>();
+        await accounts.WithTokenAsync(ApiTokens.New(), cancel);
+        await accounts.NewestAsync(1, cancel);
+        if (channels.Find(channel => TopicRules.ClosedReason(channel, User) is null) is { } open)
+            await CallAsync($"POST /api/v1/channels/{open.Slug}/topics", new { title = "A first topic", body = Text }, cancel);
+        await CallAsync($"POST /api/v1/topics/{topic}/posts", new { body = Text }, cancel);
+        await BrowseAsync($"POST /t/{topic}", cancel, new() { ["Body"] = Text, ["FormKey"] = $"{Guid.NewGuid():N}" });
+        await BrowseAsync($"GET /t/{topic}", cancel);
+        await BrowseAsync("GET /", cancel);
+        return _answers;
+    }
+
+    private static ClaimsPrincipal Member(DateTimeOffset now) =>
+        Identity.Of(new(Rehearsal.Account, "Rehearsal", null, new([])), Session, now, began: now);
+
+    private static void Put(HttpRequest request, HttpContent content)
+    {
+        request.ContentType = $"{content.Headers.ContentType}";
+        request.Body = content.ReadAsStream();
+        request.ContentLength = request.Body.Length;
+    }
+
+    /// <summary>On a board without topics, replies get as far as they can with an unknown one.</summary>
+    private async Task<Guid> FindTopicAsync(List<ChannelView> channels, CancellationToken cancel)
+    {
+        var latest = services.GetRequiredService<TopicDirectory>().Known.Recent(User, null, MaxTopics).ConvertAll(place => place.Topic);
+        var topics = await services.GetRequiredService<TopicReader>().FindAsync(latest, User, cancel);
+        var open = topics.Find(topic => TopicRules.ClosedReason(topic, channels.Find(c => c.Id == topic.Channel), User) is null);
+        if ((open ?? topics.FirstOrDefault()) is { } found)
+            return found.Id;
+        var unknown = Guid.NewGuid();
+        await services.GetRequiredService<RecipientFinder>().OfPostAsync(unknown, Rehearsal.Account, Text, null, cancel);
+        return unknown;
+    }
+
+    private async Task CallAsync<TBody>(string call, TBody body, CancellationToken cancel)
+    {
+        using var json = JsonContent.Create(body);
+        await SendAsync(call, cancel, request =>
+        {
+            request.Headers["Idempotency-Key"] = $"{Guid.NewGuid()}";
+            Put(request, json);
+        });
+    }
+
+    private async Task BrowseAsync(string call, CancellationToken cancel, Dictionary<string, string>? form = null)
+    {
+        var session = services.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>().Get(Session);
+        var tokens = services.GetRequiredService<IAntiforgery>().GetTokens(new DefaultHttpContext { User = User });
+        var formCookie = services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.Cookie.Name;
+        using var fields = form is null ? null : new FormUrlEncodedContent([.. form, new(tokens.FormFieldName, tokens.RequestToken!)]);
+        await SendAsync(call, cancel, request =>
+        {
+            request.Headers.Cookie =
+                $"{session.Cookie.Name}={session.TicketDataFormat.Protect(new(User, Session))}; {formCookie}={tokens.CookieToken}";
+            request.Headers.AcceptEncoding = "gzip";
+            request.Headers["Sec-Purpose"] = "prefetch"; // it is no view, and marks nothing as read
+            if (fields is not null)
+                Put(request, fields);
+        });
+    }
+
+    /// <param name="call">The method and the path.</param>
+    private async Task SendAsync(string call, CancellationToken cancel, Action<HttpRequest> prepare)
+    {
+        cancel.ThrowIfCancellationRequested();
+        await using var scope = services.CreateAsyncScope();
+        var context = new DefaultHttpContext { RequestServices = scope.ServiceProvider, RequestAborted = cancel };
+        var request = context.Request;
+        (request.Method, request.Path) = (call.Split(' ')[0], call.Split(' ')[1]);
+        (request.Protocol, request.Scheme, request.Host) = (HttpProtocol.Http11, Uri.UriSchemeHttp, new("localhost"));
+        context.Connection.RemoteIpAddress = IPAddress.Any; // it uses up the limits of no client
+        context.Features.Set(new Rehearsal(User));
+        prepare(request);
+        context.Features.Set<IHttpRequestBodyDetectionFeature>(new Body(request.ContentLength > 0));
+        await pipeline(context);
+        _answers.Add((call, context.Response.StatusCode));
+    }
+
+    private sealed record Body(bool CanHaveBody) : IHttpRequestBodyDetectionFeature;
+}
