@@ -15,7 +15,7 @@ internal sealed class AckSockets(HttpClient http, IClusterKeys keys) : IDisposab
     /// <summary>More batches wait at the same time only while copies are late.</summary>
     private const int MaxIdle = 8;
 
-    /// <summary>The pause after a connection could not be opened. Daemons of earlier releases refuse all of them.</summary>
+    /// <summary>The pause after a connection was refused, as daemons of earlier releases always do.</summary>
     private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromSeconds(10);
 
     private readonly Uri _address = new UriBuilder(new Uri(http.BaseAddress!, Path))
@@ -80,6 +80,7 @@ internal sealed class AckSockets(HttpClient http, IClusterKeys keys) : IDisposab
                 return null;
         var socket = new ClientWebSocket();
         socket.Options.KeepAliveInterval = TimeSpan.Zero;
+        socket.Options.CollectHttpResponseDetails = true;
         socket.Options.SetRequestHeader("Authorization", $"Bearer {keys.Current.ApiToken}");
         try
         {
@@ -88,10 +89,11 @@ internal sealed class AckSockets(HttpClient http, IClusterKeys keys) : IDisposab
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException)
         {
+            var isRefused = socket.HttpStatusCode != 0; // otherwise the daemon is not listening yet
             socket.Dispose();
             cancel.ThrowIfCancellationRequested();
             lock (_gate)
-                _refusedAt = Stopwatch.GetTimestamp();
+                _refusedAt = isRefused ? Stopwatch.GetTimestamp() : null;
             return null;
         }
     }

@@ -33,6 +33,9 @@ public sealed class HandBack(RequestDelegate next, Readiness readiness, Database
 
     public Task InvokeAsync(HttpContext context)
     {
+        // It would wait for the readiness that waits for it.
+        if (context.Features.Get<Rehearsal>() is not null)
+            return next(context);
         var (arrived, check) = (pauses.Now, (string?)context.Request.Headers[Header]);
         var isWrite = !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method);
         if (check is not null)

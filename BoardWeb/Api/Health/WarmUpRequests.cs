@@ -38,9 +38,9 @@ internal sealed class WarmUpRequests(IServiceProvider services, RequestDelegate 
         if (channels.Find(channel => TopicRules.ClosedReason(channel, User) is null) is { } open)
             await CallAsync($"POST /api/v1/channels/{open.Slug}/topics", new { title = "A first topic", body = Text }, cancel);
         await CallAsync($"POST /api/v1/topics/{topic}/posts", new { body = Text }, cancel);
-        await BrowseAsync($"POST /t/{topic}", cancel, new() { ["Body"] = Text, ["FormKey"] = $"{Guid.NewGuid():N}" });
-        await BrowseAsync($"GET /t/{topic}", cancel);
-        await BrowseAsync("GET /", cancel);
+        await BrowseAsync($"POST /t/{topic}", new() { ["Body"] = Text, ["FormKey"] = $"{Guid.NewGuid():N}" }, cancel);
+        await BrowseAsync($"GET /t/{topic}", null, cancel);
+        await BrowseAsync("GET /", null, cancel);
         return _answers;
     }
 
@@ -70,32 +70,40 @@ internal sealed class WarmUpRequests(IServiceProvider services, RequestDelegate 
     private async Task CallAsync<TBody>(string call, TBody body, CancellationToken cancel)
     {
         using var json = JsonContent.Create(body);
-        await SendAsync(call, cancel, request =>
-        {
-            request.Headers["Idempotency-Key"] = $"{Guid.NewGuid()}";
-            Put(request, json);
-        });
+        await SendAsync(
+            call,
+            request =>
+            {
+                request.Headers["Idempotency-Key"] = $"{Guid.NewGuid()}";
+                Put(request, json);
+            },
+            cancel
+        );
     }
 
-    private async Task BrowseAsync(string call, CancellationToken cancel, Dictionary<string, string>? form = null)
+    private async Task BrowseAsync(string call, Dictionary<string, string>? form, CancellationToken cancel)
     {
         var session = services.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>().Get(Session);
         var tokens = services.GetRequiredService<IAntiforgery>().GetTokens(new DefaultHttpContext { User = User });
         var formCookie = services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.Cookie.Name;
         using var fields = form is null ? null : new FormUrlEncodedContent([.. form, new(tokens.FormFieldName, tokens.RequestToken!)]);
-        await SendAsync(call, cancel, request =>
-        {
-            request.Headers.Cookie =
-                $"{session.Cookie.Name}={session.TicketDataFormat.Protect(new(User, Session))}; {formCookie}={tokens.CookieToken}";
-            request.Headers.AcceptEncoding = "gzip";
-            request.Headers["Sec-Purpose"] = "prefetch"; // it is no view, and marks nothing as read
-            if (fields is not null)
-                Put(request, fields);
-        });
+        await SendAsync(
+            call,
+            request =>
+            {
+                request.Headers.Cookie =
+                    $"{session.Cookie.Name}={session.TicketDataFormat.Protect(new(User, Session))}; {formCookie}={tokens.CookieToken}";
+                request.Headers.AcceptEncoding = "gzip";
+                request.Headers["Sec-Purpose"] = "prefetch"; // it is no view, and marks nothing as read
+                if (fields is not null)
+                    Put(request, fields);
+            },
+            cancel
+        );
     }
 
     /// <param name="call">The method and the path.</param>
-    private async Task SendAsync(string call, CancellationToken cancel, Action<HttpRequest> prepare)
+    private async Task SendAsync(string call, Action<HttpRequest> prepare, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
         await using var scope = services.CreateAsyncScope();

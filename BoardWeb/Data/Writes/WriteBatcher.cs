@@ -142,9 +142,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             InsertCommand(connection, [.. pending.Rows], write.UniqueValue is { } unique ? [unique] : [], origin).Dispose();
             return LocalServer.IdsAhead(connection, Origin, pending.Made);
         });
-        // Every node has the empty position, so this only opens the connection.
+        // At this level the daemon asks nobody, so this only opens the connection.
         if (_settings.Acknowledge != Acknowledgement.Local)
-            await ((Task)_daemon.AckAsync("", [], _settings.Acknowledge, TimeSpan.Zero, default)).ConfigureAwait(
+            await ((Task)_daemon.AckAsync("", [], Acknowledgement.Local, TimeSpan.Zero, default)).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing
             );
         pending.Succeed("", new(true, 0, 0, []));
@@ -664,7 +664,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
 
     private async Task ReportAsync(List<Pending> members, string position, List<RowKey> rows)
     {
-        var copies = new AckResult(true, 0, 0, []);
+        var copies = new AckResult(_settings.Acknowledge == Acknowledgement.Local, 0, 0, []);
         try
         {
             if (_settings.Acknowledge != Acknowledgement.Local)

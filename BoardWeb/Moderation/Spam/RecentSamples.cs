@@ -97,6 +97,9 @@ public sealed class RecentSamples(
         foreach (var post in some)
             post.IsPassedOver = !await newcomers.IsSettledAsync(post.Key.Author, post.Key.Id, cancel);
         await LoadAsync([.. some.Where(post => !post.IsPassedOver)], cancel);
+        // The same holds for a newcomer who has edited a shared post.
+        foreach (var post in some.Where(post => post.Read?.Sample is { } sample && sample.Author != post.Key.Author))
+            (post.Read, post.IsPassedOver) = (null, true);
         return some.Exists(post => post.IsOld) ? PauseAfterFill : null;
     }
 
