@@ -123,7 +123,8 @@ internal sealed class HaproxyProcess(RingFolder folder, RingDescription ring)
         return File.ReadAllText(Programs.Configuration("haproxy.cfg"))
             .Replace("%SOCKET%", Quoted(socket), StringComparison.Ordinal)
             .Replace("%STATE_FILE%", Quoted(HaproxyStateFile.Beside(socket)), StringComparison.Ordinal)
-            .Replace("%ONCE_SOCKET%", Quoted($"unix@{Path.Combine(Path.GetDirectoryName(socket)!, "once.sock")}"), StringComparison.Ordinal)
+            .Replace("%ONCE_SOCKET%", InnerSocket("once.sock"), StringComparison.Ordinal)
+            .Replace("%CHECK_SOCKET%", InnerSocket("check.sock"), StringComparison.Ordinal)
             .Replace(
                 $"{OpenRequests} {NodeMemory.FullOpenRequests}",
                 $"{OpenRequests} {NodeMemory.Here.OpenRequests}",
@@ -138,6 +139,8 @@ internal sealed class HaproxyProcess(RingFolder folder, RingDescription ring)
                 next > Ports.MaxNodes ? "" : $"  server-template n {next}-{Ports.MaxNodes} {FreeSlot}",
                 StringComparison.Ordinal
             );
+
+        string InnerSocket(string name) => Quoted($"unix@{Path.Combine(Path.GetDirectoryName(socket)!, name)}");
     }
 
     /// <summary>The page that HAProxy shows itself. It is one line, because HAProxy would escape line breaks.</summary>

@@ -100,6 +100,18 @@ public abstract partial class HaproxyRepeatTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task No_copy_of_the_request_is_kept_for_a_live_stream()
+    {
+        await BothReadyAsync();
+        string[] streams = ["/live?channel=1", "/header/live", "/t/1/live?after=", "/t/1/drawing/live", "/c/a/rides/live"];
+        foreach (var path in (string[])[.. streams, "/c/live", "/tag/live", "/t/1"])
+        {
+            using var answer = await SendAsync("GET", path);
+            Assert.Equal((path, !streams.Contains(path)), (path, answer.Headers.Contains("Seen-X-Connect-Repeat")));
+        }
+    }
+
+    [Fact]
     public async Task A_file_a_toggle_a_code_or_a_huge_body_prevents_the_repetition()
     {
         await BothReadyAsync();

@@ -294,6 +294,45 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
             [.. (await runtime.StatesAsync()).Select(s => $"{s.Node} {s.Host} {s.Port} {s.State} {s.Weight}")];
     }
 
+    [Fact]
+    public async Task Health_checks_share_their_connections_to_a_member()
+    {
+        const int Checks = 9;
+        await _haproxy.StartAsync(await ProgramAsync(), []);
+        var before = _haproxy.Board.Counts;
+        await Eventually.IsTrueAsync(() => Task.FromResult(_haproxy.Board.Counts.Checks >= before.Checks + Checks));
+        var after = _haproxy.Board.Counts;
+        // Each connection to the board is one with TLS to its machine.
+        Assert.InRange(after.Connections - before.Connections, 0, (after.Checks - before.Checks) / 2);
+    }
+
+    [Fact]
+    public async Task A_failed_check_says_whether_the_machine_the_handshake_or_the_board_has_failed()
+    {
+        await _haproxy.StartAsync(await ProgramAsync(), []);
+        var runtime = new HaproxyRuntime(_haproxy.RuntimeSocket, HaproxyProcess.Backend, TimeSpan.FromMinutes(1));
+        var cancel = TestContext.Current.CancellationToken;
+        _haproxy.Board.IsReady = false;
+        // Nothing listens at the first port, and the second one has no TLS.
+        foreach (var (node, port) in new[] { ("n2", FreePorts.Next()), ("n3", _haproxy.HttpPort) })
+        {
+            await runtime.RegisterAsync(node, "127.0.0.1", port, cancel);
+            await runtime.SetStateAsync(node, TrafficState.Ready, cancel);
+        }
+        await ExpectAsync(HaproxyProcess.Backend, "n1 DOWN L7STS, n2 DOWN L4CON, n3 DOWN L6RSP slow");
+        await ExpectAsync("readable", "n1 UP L7OK, n2 DOWN L4CON, n3 DOWN L6RSP slow");
+
+        Task ExpectAsync(string backend, string states) =>
+            Eventually.IsTrueAsync(async () =>
+            {
+                var found = HaproxyServer
+                    .Parse(await runtime.CommandAsync("show stat -1 4 -1", cancel))
+                    .Where(s => s.Backend == backend && !s.IsInMaintenance)
+                    .Select(s => $"{s.Name} {s.Status} {s.Check.TrimStart('*', ' ')}{(s.IsSlow ? " slow" : "")}");
+                return string.Join(", ", found) == states;
+            });
+    }
+
     /// <summary>The path of HAProxy.</summary>
     protected abstract Task<string> ProgramAsync();
 

@@ -32,6 +32,8 @@ internal sealed class TinyBoard : IDisposable
     private readonly List<Socket> _open = [];
     private readonly TaskCompletionSource _release = new();
     private readonly ConcurrentQueue<string> _bodies = new();
+    private int _connections,
+        _checks;
 
     public TinyBoard(string name)
     {
@@ -51,6 +53,9 @@ internal sealed class TinyBoard : IDisposable
 
     /// <summary>True: it does not answer <c>/health/ready</c> and <c>/health/readable</c>.</summary>
     public bool IsSilent { get; set; }
+
+    /// <summary>The number of connections that it has accepted, and of the health checks that it has read.</summary>
+    public (int Connections, int Checks) Counts => (Volatile.Read(ref _connections), Volatile.Read(ref _checks));
 
     /// <summary>A request to <c>/held</c> has arrived.</summary>
     public bool Holds { get; private set; }
@@ -97,6 +102,7 @@ internal sealed class TinyBoard : IDisposable
                 var socket = await _listener.AcceptAsync(_gone.Token);
                 lock (_open)
                     _open.Add(socket);
+                Interlocked.Increment(ref _connections);
                 _ = ServeAsync(socket);
             }
         }
@@ -127,7 +133,9 @@ internal sealed class TinyBoard : IDisposable
                         length = -1;
                 }
                 var (body, fault) = (await ReadBodyAsync(reader, length), TinyFault.None);
-                if (!request.Contains(" /health/", StringComparison.Ordinal))
+                if (request.Contains(" /health/", StringComparison.Ordinal))
+                    Interlocked.Increment(ref _checks);
+                else
                 {
                     Faults.TryDequeue(out fault);
                     _bodies.Enqueue(body);

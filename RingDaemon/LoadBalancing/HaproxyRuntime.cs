@@ -76,7 +76,7 @@ public sealed partial class HaproxyRuntime(string socketPath, string backend, Ti
         const string AllServers = "-1 4 -1";
         HaproxyServer[] servers = [.. HaproxyServer.Parse(await CommandAsync($"show stat {AllServers}", cancel))];
         // When all boards pause, they are removed one after the other. One that has missed a check is no better.
-        var silent = servers.Where(s => s.Check.Contains("TOUT", StringComparison.Ordinal)).Select(s => s.Name).ToHashSet();
+        var silent = servers.Where(s => s.IsUnreachable || s.IsSlow).Select(s => s.Name).ToHashSet();
         var working = Array.FindAll(servers, s => !s.GetsNoTraffic && !silent.Contains(s.Name));
         Task? attemptsEnded = null;
         foreach (var server in servers.Where(s => s.Sessions > 0 && (s.Backend == backend || s.Backend == Readable)))

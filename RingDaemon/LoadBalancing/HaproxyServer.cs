@@ -24,10 +24,13 @@ internal sealed record HaproxyServer(string Backend, string Name, int Sessions, 
     public bool IsInMaintenance => Status.StartsWith("MAINT", StringComparison.Ordinal);
 
     /// <summary>Its last check got no connection in time, so requests may still be waiting for one too.</summary>
-    public bool IsUnreachable => Check.Contains("L4TOUT", StringComparison.Ordinal) || Check.Contains("L6TOUT", StringComparison.Ordinal);
+    public bool IsUnreachable => Check.Contains("L4TOUT", StringComparison.Ordinal) || HasNoHandshake;
 
     /// <summary>Its last check got a connection, but no handshake or no answer in time.</summary>
-    public bool IsSlow => Check.Contains("L6TOUT", StringComparison.Ordinal) || Check.Contains("L7TOUT", StringComparison.Ordinal);
+    public bool IsSlow => HasNoHandshake || Check.Contains("L7TOUT", StringComparison.Ordinal);
+
+    /// <summary>The checks of a machine report a late handshake as <c>L6RSP</c> (config/haproxy.cfg).</summary>
+    private bool HasNoHandshake => Check.Contains("L6TOUT", StringComparison.Ordinal) || Check.Contains("L6RSP", StringComparison.Ordinal);
 
     /// <summary>In maintenance, there are no checks.</summary>
     private bool Answers =>
