@@ -33,9 +33,7 @@ public sealed class ClientShares(
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
-    private readonly PartitionedRateLimiter<Share> _running = PartitionedRateLimiter.Create(
-        (Share share) => RateLimitPartition.GetConcurrencyLimiter(share, OptionsOf)
-    );
+    private readonly ConcurrencyLimits<Share> _running = new(OptionsOf);
 
     private enum Holder
     {
@@ -120,7 +118,7 @@ public sealed class ClientShares(
             }
             if (client is not null && IsWork(resource))
                 turn.Add(budget.Measure(client.Value.Address, isMemberInCrowd));
-            if (!turn.TryAdd(_running.AttemptAcquire(new(resource, Holder.Node, ""))))
+            if (!turn.TryAdd(_running.TryAcquire(new(resource, Holder.Node, ""))))
                 throw new NodeBusyException(
                     resource switch
                     {
@@ -149,7 +147,7 @@ public sealed class ClientShares(
             turn.Add(work);
             return true;
         }
-        if (Ticket.Of(context).Rank == Rank.Member || turn.TryAdd(_running.AttemptAcquire(new(resource, Holder.Guests, ""))))
+        if (Ticket.Of(context).Rank == Rank.Member || turn.TryAdd(_running.TryAcquire(new(resource, Holder.Guests, ""))))
             return true;
         admission.TurnAway(context);
         return false;
@@ -200,14 +198,14 @@ public sealed class ClientShares(
 
     private async ValueTask WaitAsync(Turn turn, Share share, CancellationToken cancel)
     {
-        if (turn.TryAdd(_running.AttemptAcquire(share)))
+        if (turn.TryAdd(_running.TryAcquire(share)))
             return;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var maxWait = turn.MaxWait ?? LimitOf(share.Resource).MaxWait;
         deadline.CancelAfter(maxWait - turn.Age is { Ticks: > 0 } left ? left : TimeSpan.Zero);
         try
         {
-            if (turn.TryAdd(await _running.AcquireAsync(share, 1, deadline.Token)))
+            if (turn.TryAdd(await _running.AcquireAsync(share, deadline.Token)))
                 return;
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
@@ -232,11 +230,11 @@ public sealed class ClientShares(
 
         public void Add(IDisposable held) => _held.Push(held);
 
-        public bool TryAdd(RateLimitLease lease)
+        public bool TryAdd(IDisposable? permit)
         {
-            if (lease.IsAcquired)
-                Add(lease);
-            return lease.IsAcquired;
+            if (permit is not null)
+                Add(permit);
+            return permit is not null;
         }
 
         public void Dispose()
