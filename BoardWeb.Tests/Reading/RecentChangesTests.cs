@@ -116,6 +116,22 @@ public sealed class RecentChangesTests
     }
 
     [Fact, Trait("Run", "all")]
+    public async Task A_stream_that_continues_a_page_gets_no_post_from_after_its_topic_was_hidden()
+    {
+        await using var stage = await SendingStage.StartAsync("MariaDB");
+        using var admin = stage.Admin();
+        using var guest = stage.B.Client();
+        var (topic, first) = await stage.TopicAsync("Open at first");
+        using var open = await LiveTests.Listener.OpenAsync(stage.B, $"/t/{topic}/live");
+        var after = (await open.NextAsync("ping")).EventId;
+        (await admin.PutAsJsonAsync($"/api/v1/posts/{first}/reactions/like", new { })).EnsureSuccessStatusCode();
+        await open.NextAsync("post");
+        (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { hidden = true })).EnsureSuccessStatusCode();
+        using var response = await guest.GetAsync($"/t/{topic}/live?after={after}", HttpCompletionOption.ResponseHeadersRead);
+        Assert.Equal(HttpStatusCode.NotFound, response.StatusCode);
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task Lists_get_replies_but_no_reactions_and_all_count_as_arrivals()
     {
         await using var stage = await SendingStage.StartAsync("MariaDB");

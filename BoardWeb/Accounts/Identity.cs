@@ -151,8 +151,16 @@ public static class Identity
             identity.AddClaim(new(Since, at.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)));
         if (Standings.WhyNotWrite(account, now) is { } why)
             identity.AddClaim(new(ReadOnlyClaim, why));
-        return new Person(identity, account.Id, standing, role) { IsSession = began is not null };
+        return new Person(identity, account.Id, standing, role) { IsSession = began is not null, MadeOf = account };
     }
+
+    /// <summary>True if this is a session that was made of this account, and that time has not changed since.</summary>
+    internal static bool IsMadeOf(ClaimsPrincipal user, AccountView account, DateTimeOffset now) =>
+        user is Person { IsSession: true } person
+        && ReferenceEquals(person.MadeOf, account)
+        && person.Standing == Standings.Of(account, now)
+        && ReadOnlyReason(user) is null
+        && Standings.WhyNotWrite(account, now) is null;
 
     private static ClaimsPrincipal Of(TokenOwner owner, DateTimeOffset now)
     {
@@ -284,6 +292,8 @@ public static class Identity
 
         /// <summary>It has none of the claims of a token.</summary>
         public bool IsSession { get; init; }
+
+        public required AccountView MadeOf { get; init; }
     }
 
     /// <summary>Reads <c>Authorization: Bearer TOKEN</c>.</summary>

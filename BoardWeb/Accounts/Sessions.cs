@@ -101,9 +101,13 @@ public sealed class Sessions(
             return user;
         try
         {
-            return await accounts.FindAsync(id, cancel) is not { } account ? user
-                : IsTooOld(user) || await HasEndedAsync(user, account, cancel) ? Identity.Guest
-                : await CurrentAsync(user, account, user.Identity!.AuthenticationType!, cancel);
+            if (await accounts.FindAsync(id, cancel) is not { } account)
+                return user;
+            if (IsTooOld(user) || await HasEndedAsync(user, account, cancel))
+                return Identity.Guest;
+            // Each event of each live stream asks, and mostly nothing has changed.
+            var isSame = Identity.IsMadeOf(user, account, time.GetUtcNow()) && !account.WasGivenToken && !moderators.Include(user);
+            return isSame ? user : await CurrentAsync(user, account, user.Identity!.AuthenticationType!, cancel);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or OperationCanceledException)
         {

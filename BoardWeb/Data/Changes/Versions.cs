@@ -30,6 +30,10 @@ public class Versions(int slots = Versions.ForMinutes)
     private long _now,
         _all;
 
+    /// <summary>Raised after <see cref="Add"/> with its arguments, and after <see cref="AddAll"/> with no table. Handlers must be short,
+    /// because writers and pages wait for them.</summary>
+    public event Action<Table?, ReadOnlySpan<object?>>? Added;
+
     public long Now => Volatile.Read(ref _now);
 
     /// <summary>When any row of these tables last changed.</summary>
@@ -71,6 +75,7 @@ public class Versions(int slots = Versions.ForMinutes)
             // Last, so that a reader of the new time finds all its versions.
             Volatile.Write(ref _now, now);
         }
+        Added?.Invoke(table, subjects);
     }
 
     /// <summary>Any row may have changed.</summary>
@@ -81,6 +86,7 @@ public class Versions(int slots = Versions.ForMinutes)
             Volatile.Write(ref _all, _now + 1);
             Volatile.Write(ref _now, _all);
         }
+        Added?.Invoke(null, []);
     }
 
     private void Write(Table table, int subject, long now)

@@ -22,6 +22,12 @@ public sealed class ChannelModerators(TopicDirectory directory, ChangeFeed feed)
             : [.. channel.Rules.Moderators];
     }
 
+    public bool Include(ClaimsPrincipal user)
+    {
+        var viewer = Viewer.Of(user);
+        return !viewer.Channels.IsEmpty || directory.Known.ChannelsModeratedBy(viewer).Count > 0;
+    }
+
     public async ValueTask<ClaimsPrincipal> AddToAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
         if (

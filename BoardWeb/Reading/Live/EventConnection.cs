@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net.WebSockets;
 using Connect.BoardWeb.Accounts;
 using Microsoft.AspNetCore.Http.Features;
@@ -13,10 +14,14 @@ internal sealed class EventConnection : IAsyncDisposable
     /// <summary>How long a page can take to confirm the end of a WebSocket. 1 s.</summary>
     private static readonly TimeSpan CloseDeadline = TimeSpan.FromSeconds(1);
 
+    /// <summary>More bytes are sent at once, so that a slow reader makes the events wait. 16 KiB.</summary>
+    private const int MaxUnsent = 16 << 10;
+
     private readonly HttpContext _context;
     private readonly ClosedBoard _board;
     private readonly WebSocket? _socket;
     private readonly Task _receiving;
+    private int _unsent;
 
     private EventConnection(HttpContext context, WebSocket? socket)
     {
@@ -37,6 +42,8 @@ internal sealed class EventConnection : IAsyncDisposable
                 : throw new BadHttpRequestException("Only pages of this board can open a WebSocket.", StatusCodes.Status403Forbidden);
         context.Response.Headers.ContentEncoding = "identity";
         context.Features.GetRequiredFeature<IHttpResponseBodyFeature>().DisableBuffering();
+        // Otherwise an error after the first event would put its page behind the event.
+        await context.Response.StartAsync(context.RequestAborted);
         return new(context, null);
     }
 
@@ -44,16 +51,41 @@ internal sealed class EventConnection : IAsyncDisposable
     /// <param name="bytes">One whole event.</param>
     public async ValueTask WriteAsync(byte[] bytes, CancellationToken cancel)
     {
+        await AddAsync(bytes, cancel);
+        await SendAddedAsync(cancel);
+    }
+
+    /// <summary>As <see cref="WriteAsync"/>, but the event can wait for <see cref="FlushAsync"/>.</summary>
+    public async ValueTask AddAsync(byte[] bytes, CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
         try
         {
             if (await _board.ExcludesNowAsync(_context))
                 _context.Abort();
-            else if (_socket is null)
-                await _context.Response.BodyWriter.WriteAsync(bytes, cancel);
-            else
+            else if (_socket is not null)
                 await _socket.SendAsync(bytes.AsMemory(), WebSocketMessageType.Text, endOfMessage: true, cancel);
+            else
+            {
+                _context.Response.BodyWriter.Write(bytes);
+                if ((_unsent += bytes.Length) > MaxUnsent)
+                    await SendAddedAsync(cancel);
+            }
         }
         catch (WebSocketException)
+        {
+            _context.Abort();
+        }
+    }
+
+    /// <summary>Sends the events that wait. If that fails, it aborts the request.</summary>
+    public async ValueTask FlushAsync()
+    {
+        try
+        {
+            await SendAddedAsync(_context.RequestAborted);
+        }
+        catch (Exception e) when (e is OperationCanceledException or IOException)
         {
             _context.Abort();
         }
@@ -78,6 +110,14 @@ internal sealed class EventConnection : IAsyncDisposable
     {
         using var deadline = new CancellationTokenSource(CloseDeadline);
         await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, deadline.Token);
+    }
+
+    private async ValueTask SendAddedAsync(CancellationToken cancel)
+    {
+        if (_unsent == 0)
+            return;
+        _unsent = 0;
+        await _context.Response.BodyWriter.FlushAsync(cancel);
     }
 
     /// <summary>Pages send nothing but the end of the connection, so anything that arrives ends the request.</summary>

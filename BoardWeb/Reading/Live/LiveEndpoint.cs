@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -14,12 +15,15 @@ namespace Connect.BoardWeb.Reading.Live;
 
 /// <summary>
 /// <c>GET /t/{topic}/live</c>: server-sent events. <c>post</c>: a new or changed post as HTML. <c>here</c>: who has the topic open, as
-/// text. <c>ping</c>: every 15 s. <c>bell</c> and <c>queue</c>: see <see cref="HeaderWatch"/>. <c>reload</c>: events were
+/// text. <c>ping</c>: after 15 s of silence. <c>bell</c> and <c>queue</c>: see <see cref="HeaderWatch"/>. <c>reload</c>: events were
 /// missed, rows were repaired, or the user cannot see the topic any more. With the id of an event (<see cref="StreamPositions"/>), a
 /// browser can reconnect to any node and gets the posts that have changed since.
 /// </summary>
 public static class LiveEndpoint
 {
+    /// <summary>The longest time between two steps of the feed while streams are open. 250 ms.</summary>
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(250);
+
     public static void MapLive(this WebApplication app)
     {
         app.MapGet("/t/{topic:guid}/live", ListenAsync).WithMetadata(new UsesAttribute(SharedResource.Streams)).ExcludeFromDescription();
@@ -34,6 +38,7 @@ public static class LiveEndpoint
         PresenceWatch readers,
         TopicReader topics,
         TopicDirectory directory,
+        ChangeFeed feed,
         Sessions sessions,
         PostHtml html,
         HeaderWatch headers,
@@ -45,27 +50,38 @@ public static class LiveEndpoint
         var cancel = context.RequestAborted;
         // The queries at the start count like a page.
         using var turn = await shares.EnterAsync(SharedResource.Pages, context);
-        // One shared step, so that a decision of another node counts at once. The rest comes mostly from memory.
-        await directory.CurrentAsync(cancel);
-        if (await topics.FindToWriteAsync(topic, context.User, cancel) is not { } found)
-            return TypedResults.NotFound();
         var marks = positions.Parse(context.Request.Headers["Last-Event-ID"]) ?? positions.Parse(after);
+        // Pages always send "after". Their stream is as current as if it had been open since the page was made. For other requests, a
+        // decision of another node counts at once.
+        var continuesPage = marks is not null || context.Request.Query.ContainsKey(nameof(after));
+        await (continuesPage ? feed.RecentAsync(MaxDelay, cancel) : feed.LatestAsync(cancel));
+        var (reader, viewer) = (context.User, Viewer.Of(context.User));
+        if ((await directory.DecidedAsync(cancel)).Places([topic], viewer) is [])
+        {
+            // It can be new, a duplicate, or without posts.
+            await feed.LatestAsync(cancel);
+            if (await topics.FindToWriteAsync(topic, viewer, cancel) is not { } found)
+                return TypedResults.NotFound();
+            topic = found.Id;
+        }
         // Subscribe before the response starts. A failure returns 503, and the browser retries on another node.
-        var subscription = await watch.SubscribeAsync(found.Id, context.User, cancel);
+        var subscription = await watch.SubscribeAsync(topic, viewer, cancel);
         context.Response.RegisterForDispose(subscription);
-        var presence = readers.Subscribe(found.Id, context.User);
+        var presence = readers.Subscribe(topic, reader);
         context.Response.RegisterForDispose(presence);
-        var header = headers.Subscribe(context.User);
+        var header = headers.Subscribe(reader);
         context.Response.RegisterForDispose(header);
-        var missed = marks is null ? [] : await watch.MissedAsync(found.Id, marks, context.User, cancel);
+        var missed = marks is null ? [] : await watch.MissedAsync(topic, marks, viewer, cancel);
         if (missed.Count > 0)
         {
-            await directory.CurrentAsync(cancel);
+            await feed.LatestAsync(cancel);
             var others = await watch.DependentsAsync(missed.Select(m => m.Post), cancel);
             missed = [.. missed.SelectMany(m => others[m.Post.Id].Select(post => m with { Post = post }).Prepend(m))];
             missed.RemoveAll(m => !m.Post.IsSeenBy(context.User));
         }
-        var isGuest = context.User.Identity?.IsAuthenticated != true;
+        // The missed posts can have been written after the topic was closed.
+        if (!directory.Known.IsSeenBy(viewer, topic))
+            return TypedResults.NotFound();
         var host = context.Request.Host.Host;
         return new EventStream(
             StreamAsync(
@@ -75,7 +91,7 @@ public static class LiveEndpoint
                 ReaderAsync,
                 marks ?? subscription.Begin,
                 missed,
-                (post, reader) => html.RenderAsync(post, reader, host, cancel),
+                (post, user) => html.RenderAsync(post, user, host, cancel),
                 header,
                 streams,
                 positions,
@@ -86,9 +102,10 @@ public static class LiveEndpoint
         async ValueTask<ClaimsPrincipal?> ReaderAsync()
         {
             // From memory, because it runs for every event. The feed has updated it before the event.
-            var reader = isGuest ? Identity.Guest : await sessions.RefreshAsync(context.User, cancel);
-            subscription.Viewer = isGuest ? Viewer.Guest : Viewer.Of(reader);
-            return directory.Known.IsSeenBy(subscription.Viewer, found.Id) ? reader : null;
+            if (Identity.AccountOf(reader) is not null)
+                reader = await sessions.RefreshAsync(reader, cancel);
+            subscription.Viewer = reader;
+            return directory.Known.IsSeenBy(subscription.Viewer, topic) ? reader : null;
         }
     }
 
@@ -123,12 +140,15 @@ public static class LiveEndpoint
                 marks = missed.Aggregate(marks, (past, row) => past.WithPast(row.Origin, row.Id, subscription.BeganAt));
             yield return new(await renderAsync(post, user), "post") { EventId = positions.TextOf(marks) };
         }
+        var sent = missed.ConvertAll(row => row.Id);
         using var events = new LiveEvents(subscription, presence, header, end.Token);
         while (!end.IsCancellationRequested)
         {
             var pings = !await events.WaitAsync();
             if (end.IsCancellationRequested)
                 yield break;
+            // Before the reader is checked, who can have lost the topic before this post.
+            subscription.Arrivals.TryRead(out var arrival);
             if (await readerAsync() is not { } reader)
             {
                 yield return new("hidden", "reload");
@@ -146,18 +166,23 @@ public static class LiveEndpoint
             while (await header.NextAsync(reader, end.Token) is { } number)
                 yield return number;
             // Without an id, because these events need not be repeated after a reconnect.
-            if (presence.Lines.TryRead(out var line))
-                yield return new(PresenceText.Of(line), "here");
-            if (!subscription.Arrivals.TryRead(out var arrival))
+            if (presence.Take() is { } line)
+            {
+                events.PostponePing();
+                yield return new(line.Text, "here");
+            }
+            if (arrival is null)
                 continue;
             // Skip events that the reader already has: from the missed ones, or from another node.
-            if (arrival.Arrived.Id <= marks[arrival.Arrived.Origin] || missed.Exists(m => m.Id == arrival.Arrived.Id))
+            if (arrival.Arrived.Id <= marks[arrival.Arrived.Origin] || sent.Contains(arrival.Arrived.Id))
                 continue;
-            if (arrival.Arrived.Post.IsSeenBy(subscription.Viewer))
-                yield return new(await renderAsync(arrival.Arrived.Post, reader), "post")
-                {
-                    EventId = arrival.EventId ??= positions.TextOf(arrival.Seen),
-                };
+            if (!arrival.Arrived.Post.IsSeenBy(subscription.Viewer))
+                continue;
+            events.PostponePing();
+            yield return new(await renderAsync(arrival.Arrived.Post, reader), "post")
+            {
+                EventId = arrival.EventId ??= positions.TextOf(arrival.Seen),
+            };
         }
     }
 }

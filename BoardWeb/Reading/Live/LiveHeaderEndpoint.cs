@@ -44,15 +44,15 @@ internal static class LiveHeaderEndpoint
             var pings = !await events.WaitAsync();
             if (end.IsCancellationRequested)
                 yield break;
-            var reader = await sessions.RefreshAsync(user, end.Token);
-            if (Viewer.Of(reader) != header.Viewer)
+            user = await sessions.RefreshAsync(user, end.Token);
+            if (Viewer.Of(user) != header.Viewer)
             {
                 yield return new("changed", "reload");
                 yield break;
             }
             if (pings)
                 yield return new("still here", "ping");
-            while (await header.NextAsync(reader, end.Token) is { } number)
+            while (await header.NextAsync(user, end.Token) is { } number)
                 yield return number;
         }
     }

@@ -21,8 +21,8 @@ namespace Connect.BoardWeb.Reading.Live;
 
 /// <summary>
 /// <c>GET /live</c>: server-sent events for lists of topics. <c>topic</c>: the row of a topic with new or changed posts, as HTML.
-/// <c>here</c>: who has a page of the board open, as HTML. <c>ping</c>: every 15 s. <c>bell</c> and <c>queue</c>: see <see
-/// cref="HeaderWatch"/>. <c>reload</c>: events were missed. Only topics in channels that the user can see are sent, without hidden
+/// <c>here</c>: who has a page of the board open, as HTML. <c>ping</c>: after 15 s of silence. <c>bell</c> and <c>queue</c>: see
+/// <see cref="HeaderWatch"/>. <c>reload</c>: events were missed. Only topics in channels that the user can see are sent, without hidden
 /// ones. After a reconnect the browser loads the list again. <c>unread</c>, only for members: their numbers of unread posts may have
 /// changed, with the pause of <see cref="UnreadPace"/>.
 /// </summary>
@@ -60,7 +60,7 @@ public static class LiveListEndpoint
                                 context.User,
                                 subscription,
                                 presence,
-                                () => sessions.RefreshAsync(context.User, context.RequestAborted),
+                                sessions,
                                 html,
                                 header,
                                 pace,
@@ -78,7 +78,7 @@ public static class LiveListEndpoint
         ClaimsPrincipal user,
         ArrivalWatch.Subscription subscription,
         PresenceWatch.Subscription presence,
-        Func<Task<ClaimsPrincipal>> userAsync,
+        Sessions sessions,
         LiveListHtml html,
         HeaderWatch.Subscription header,
         UnreadPace pace,
@@ -89,7 +89,8 @@ public static class LiveListEndpoint
         using var end = streams.Until(cancel);
         using var ofMember = Identity.AccountOf(user) is null ? null : pace.Open();
         yield return new("hello", "ping") { ReconnectionInterval = TimeSpan.FromSeconds(1) };
-        using var events = new LiveEvents(subscription, presence, header, end.Token);
+        using var events = new LiveEvents(subscription, presence, header, end.Token, CollectFor);
+        var topics = new HashSet<Guid>();
         while (!end.IsCancellationRequested)
         {
             var pings = !await events.WaitAsync();
@@ -99,29 +100,31 @@ public static class LiveListEndpoint
                 yield return new(reason, "reload");
             if (pings)
                 yield return new("still here", "ping");
-            var reader = await userAsync();
-            subscription.Viewer = reader;
-            while (await header.NextAsync(reader, end.Token) is { } number)
-                yield return number;
-            if (presence.Lines.TryRead(out var line))
-                yield return new(await html.RenderAsync(line), "here");
-            if (!subscription.Arrivals.TryPeek(out _))
-                continue;
-            await events.PauseAsync(CollectFor);
-            var topics = new HashSet<Guid>();
+            // Before the reader is checked, who can have lost a channel before one of these posts.
+            topics.Clear();
             while (subscription.Arrivals.TryRead(out var arrival))
                 topics.Add(arrival.Arrived.Post.Topic);
+            user = await sessions.RefreshAsync(user, cancel);
+            var viewer = subscription.Viewer = user;
+            while (await header.NextAsync(user, end.Token) is { } number)
+                yield return number;
+            if (presence.Take() is { } line)
+            {
+                events.PostponePing();
+                yield return new(await html.RenderAsync(line.Here), "here");
+            }
             if (subscription.TakeDropped() > 0)
                 yield return new("slow", "reload");
-            var viewer = Viewer.Of(await userAsync());
             var anyVisible = false;
             foreach (var topic in topics)
             {
                 if (await html.RenderAsync(topic, viewer, channel, end.Token) is not { } row)
                     continue;
                 anyVisible = true;
-                if (channel is null || html.IsIn(row, channel))
-                    yield return new(row.Html, "topic");
+                if (channel is not null && !html.IsIn(row, channel))
+                    continue;
+                events.PostponePing();
+                yield return new(row.Html, "topic");
             }
             if (anyVisible && ofMember is not null)
                 yield return new($"{pace.Pause}", "unread");
@@ -155,7 +158,7 @@ public sealed class LiveListHtml(
     /// <summary>The row of a topic without unread posts. Null if the reader cannot see the topic, if it is hidden or held for review, if
     /// they do not want to get it, or if the database does not answer.</summary>
     /// <param name="listed">The channel of the list, whose topics come also if it is muted; null for the front page.</param>
-    public async Task<LiveRow?> RenderAsync(Guid topic, Viewer viewer, Guid? listed, CancellationToken cancel)
+    public async ValueTask<LiveRow?> RenderAsync(Guid topic, Viewer viewer, Guid? listed, CancellationToken cancel)
     {
         try
         {
@@ -163,7 +166,7 @@ public sealed class LiveListHtml(
             var table = await directory.DecidedAsync(cancel);
             if (!table.IsSeenBy(viewer, topic) || table.ChannelOf(topic) == Conversations.Channel)
                 return null;
-            var row = await _rows.GetAsync((topic, Language.Edition), () => RenderNewAsync(topic), cancel);
+            var row = _rows.TryGet((topic, Language.Edition), out var known) ? known : await LoadAsync(topic, cancel);
             // A new row comes from a later step, which can have closed the topic.
             if (row is null || !table.IsSeenBy(viewer, topic))
                 return null;
@@ -185,6 +188,9 @@ public sealed class LiveListHtml(
             () => components.RenderAsync<HereList>((nameof(HereList.Here), here)),
             CancellationToken.None
         );
+
+    private ValueTask<LiveRow?> LoadAsync(Guid topic, CancellationToken cancel) =>
+        _rows.GetAsync((topic, Language.Edition), () => RenderNewAsync(topic), cancel);
 
     private async Task<LiveRow?> RenderNewAsync(Guid topic)
     {

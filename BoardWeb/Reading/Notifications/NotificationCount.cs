@@ -30,10 +30,13 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
     };
 
     /// <summary>Null for guests, and if the number is not available.</summary>
-    public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
+    public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) => (await WithSourcesAsync(user, cancel))?.Count;
+
+    /// <inheritdoc cref="OfAsync"/>
+    internal ValueTask<Counted?> WithSourcesAsync(ClaimsPrincipal user, CancellationToken cancel) =>
         feed.IsRecent && Viewer.Of(user) is { Account: not null } viewer
-            ? (await OrNullAsync(_known.GetAsync(viewer, () => CountAsync(user), cancel)))?.Count
-            : null;
+            ? OrNullAsync(_known.GetAsync(viewer, () => CountAsync(user), cancel))
+            : default;
 
     private async Task<Counted> CountAsync(ClaimsPrincipal user)
     {
@@ -47,7 +50,7 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
     }
 
     /// <summary>The number if it needs no query; else null.</summary>
-    internal int? Known(Viewer viewer) => _known.TryGet(viewer, out var known) ? known.Count : null;
+    internal Counted? Known(Viewer viewer) => _known.TryGet(viewer, out var known) ? known : null;
 
     /// <summary>When the reader last read something, or got a mention or a private message, by <see cref="Versions"/>.</summary>
     internal long OwnVersionOf(Viewer viewer) =>
@@ -67,8 +70,9 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
         }
     }
 
+    /// <param name="Topics">The topics and channels whose posts can change the number.</param>
     /// <param name="Seen">The mark of the notifications before they were counted; null if it was not known.</param>
-    private readonly record struct Counted(int Count, List<Guid> Topics, Guid? Seen)
+    internal readonly record struct Counted(int Count, List<Guid> Topics, Guid? Seen)
     {
         /// <summary>Reading other topics does not change the number.</summary>
         public long VersionOfMarks(Guid me, ReaderTopics reader, Versions versions)

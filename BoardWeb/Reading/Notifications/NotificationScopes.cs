@@ -42,10 +42,11 @@ public sealed class NotificationScopes(
     /// <summary>The maximum number of topics of followed channels that are checked: those with the latest posts.</summary>
     public const int MaxInChannels = 100;
 
-    /// <summary>When the reader's choices or mentions, or one of their latest conversations last changed.</summary>
+    /// <summary>When the reader's choices or mentions, or one of their latest conversations last changed. A further table must
+    /// also be named in <see cref="NotificationChanges"/>.</summary>
     internal long VersionOf(Viewer viewer)
     {
-        // Without LINQ, because it runs for each open page every second.
+        // Without LINQ, because it runs for each page.
         var me = viewer.Account!.Value;
         var latest = Math.Max(versions.Of(me, CoreTables.Mention, CoreTables.Attention, CoreTables.Participant), ignoring.VersionOf(me));
         if (viewer.May(Right.ReadMessagesToStaff))
@@ -66,6 +67,16 @@ public sealed class NotificationScopes(
             Math.Max(versions.OfAny(sources, CoreTables.Post, CoreTables.Topic), versions.Of(CoreTables.Decision, CoreTables.Channel)),
             VersionOf(viewer)
         );
+
+    /// <summary>The groups whose mentions and conversations are also the reader's.</summary>
+    internal IEnumerable<Guid> AddresseesOf(Viewer viewer)
+    {
+        var own = GroupsOf(viewer).Select(g => g.Group.Id);
+        return viewer.May(Right.ReadMessagesToStaff) ? own.Append(Conversations.Moderators) : own;
+    }
+
+    /// <summary>The participants of a conversation, to whose latest ones a post can add it. Empty for other ids.</summary>
+    internal IEnumerable<Guid> ParticipantsOf(Guid topic) => directory.Known.ListedEntryOf(topic)?.People ?? Enumerable.Empty<Guid>();
 
     internal async Task<NotificationScope> OfAsync(Viewer viewer, CancellationToken cancel)
     {

@@ -22,6 +22,9 @@ public sealed class PresenceVisibility(LatestRows rows, WriteBatcher writes, Cha
         feed.Versions.Of(id, CoreTables.HereChoice, CoreTables.Decision, CoreTables.Account)
     );
 
+    /// <summary>When any name or choice last changed, by <see cref="Versions"/>.</summary>
+    public long Version => feed.Versions.Of(CoreTables.HereChoice, CoreTables.Decision, CoreTables.Account);
+
     public async Task<bool> IsShownAsync(Guid account, CancellationToken cancel)
     {
         await feed.CurrentAsync(cancel);

@@ -5,7 +5,7 @@
 const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
 const isMultiplexed = /^h[23]/.test(navigation?.nextHopProtocol ?? '');
 
-// Milliseconds. The server sends a ping every 15 s. If its machine or the network fails, the browser sees no error.
+// Milliseconds. The server is silent for 15 s at most. If its machine or the network fails, the browser sees no error.
 const maxSilence = 20000;
 const firstWait = 500;
 const maxWait = 4000;
