@@ -21,9 +21,6 @@ namespace Connect.BoardWeb.Reading.Live;
 /// </summary>
 public static class LiveEndpoint
 {
-    /// <summary>The longest time between two steps of the feed while streams are open. 250 ms.</summary>
-    private static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(250);
-
     public static void MapLive(this WebApplication app)
     {
         app.MapGet("/t/{topic:guid}/live", ListenAsync).WithMetadata(new UsesAttribute(SharedResource.Streams)).ExcludeFromDescription();
@@ -54,7 +51,8 @@ public static class LiveEndpoint
         // Pages always send "after". Their stream is as current as if it had been open since the page was made. For other requests, a
         // decision of another node counts at once.
         var continuesPage = marks is not null || context.Request.Query.ContainsKey(nameof(after));
-        await (continuesPage ? feed.RecentAsync(MaxDelay, cancel) : feed.LatestAsync(cancel));
+        if (!continuesPage || feed.LateStep is null)
+            await feed.LatestAsync(cancel);
         var (reader, viewer) = (context.User, Viewer.Of(context.User));
         if ((await directory.DecidedAsync(cancel)).Places([topic], viewer) is [])
         {
