@@ -64,7 +64,7 @@ export function keepOpen(address, handlers, connected, reconnect) {
     connected(false);
     if (failures === 2) reconnect?.();
     // A node that fails is replaced within seconds. After that, many open pages must not flood the board.
-    const wait = Math.min(firstWait * 2 ** failures, failures++ < 10 ? maxWait : maxSilence);
+    const wait = Math.min(firstWait * 2 ** Math.max(0, failures - 1), failures++ < 10 ? maxWait : maxSilence);
     timer = setTimeout(() => connect(mayBeRefused), wait * (1 + Math.random()));
   }
 
