@@ -284,7 +284,7 @@ public sealed class DigestedTableTests
     }
 
     [Fact]
-    public async Task Counters_that_have_waited_for_other_tables_do_not_look_like_a_restart()
+    public async Task Counters_that_have_waited_for_other_tables_do_not_look_like_a_restart_and_prove_only_their_time()
     {
         Fill(100);
         var clock = new SteppedClock();
@@ -294,6 +294,7 @@ public sealed class DigestedTableTests
         clock.Seconds = 600;
         await kept.RefreshAsync(counters, whole: false, Cancel, age: TimeSpan.FromSeconds(600));
         Assert.Equal(1, kept.WholeReads);
+        Assert.True(kept.SettledAt <= clock.GetUtcNow().AddSeconds(-600));
     }
 
     private sealed class SteppedClock : TimeProvider

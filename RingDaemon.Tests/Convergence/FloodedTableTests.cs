@@ -11,39 +11,39 @@ namespace Connect.RingDaemon.Tests.Convergence;
 public sealed class FloodedTableTests(TestServers servers)
 {
     private const int OldRows = 60_000,
-        NewRows = ReadingPace.FloodRows + 100;
+        NewRows = 150;
 
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);
 
-    private readonly StandingClock _clock = new();
-    private readonly ModelTable _table = new("post") { HasGaps = true, SliceRows = RangeReader.SliceRows };
+    private readonly PausedClock _clock = new();
+    private readonly ModelTable _table = new("post") { SliceRows = RangeReader.SliceRows };
     private int _newRows;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task MariaDB_reads_only_the_new_rows_until_an_old_one_is_deleted() => BudgetAsync(Engine.MariaDB);
+    public Task MariaDB_notices_a_deletion_that_was_uncommitted_during_a_count() => LateCommitAsync(Engine.MariaDB);
 
     [Fact, Trait("Run", "all")]
-    public Task MySQL_reads_only_the_new_rows_until_an_old_one_is_deleted() => BudgetAsync(Engine.MySQL);
+    public Task MySQL_notices_a_deletion_that_was_uncommitted_during_a_count() => LateCommitAsync(Engine.MySQL);
 
     [Theory]
-    [InlineData("deleted", true)]
-    [InlineData("deleted", false)]
-    [InlineData("inserted", true)]
-    [InlineData("inserted", false)]
-    [InlineData("deleted before new statistics", true)]
-    public async Task An_old_row_is_noticed_at_once_without_reading_all_rows(string change, bool hasGaps)
+    [InlineData("deleted")]
+    [InlineData("inserted")]
+    [InlineData("deleted before new statistics")]
+    [InlineData("deleted while a count is lost")]
+    public async Task An_old_row_is_noticed_at_once_without_reading_all_rows(string change)
     {
         var kept = await FloodedAsync();
         var read = _table.RowsDigested;
-        _table.HasGaps = hasGaps;
         if (change == "inserted")
             _table.Insert(OldKey(7000) + 1);
         else
             _table.Delete(OldKey(7000));
         if (change == "deleted before new statistics")
             _table.MakeStatistics();
+        if (change == "deleted while a count is lost")
+            _table.LoseCount();
 
         await kept.RefreshAsync(null, whole: false, Cancel);
 
@@ -52,14 +52,14 @@ public sealed class FloodedTableTests(TestServers servers)
     }
 
     [Fact]
-    public async Task After_one_count_of_all_rows_only_the_new_ones_are_counted_again()
+    public async Task A_flood_of_rows_with_old_keys_is_a_flood_too()
     {
-        var kept = await FloodedAsync();
-        _table.Flush();
-        await kept.RefreshAsync(null, whole: false, Cancel);
-        var counted = _table.RowsCounted;
-        await kept.RefreshAsync(null, whole: false, Cancel);
-        Assert.InRange(_table.RowsCounted - counted, 1, 10 * NewRows);
+        _table.BeforeCounters = () => Write(NewRows);
+        _clock.Elapsed += TimeSpan.FromHours(1);
+        var pace = new ReadingPace(_table, _clock);
+        Assert.True(await pace.IsFloodedAsync("post", Cancel));
+        _table.BeforeCounters = null;
+        Assert.False(await pace.IsFloodedAsync("post", Cancel));
     }
 
     [Theory]
@@ -69,72 +69,74 @@ public sealed class FloodedTableTests(TestServers servers)
     {
         var kept = await FloodedAsync();
         var settled = kept.SettledAt;
-        _clock.Now += TimeSpan.FromSeconds(1);
+        _clock.Elapsed += TimeSpan.FromSeconds(1);
         _table.Update(OldKey(7000), 77);
         await kept.RefreshAsync(null, whole: false, Cancel);
         await kept.RefreshAsync(null, whole: false, Cancel);
         Assert.Equal((settled, 1), (kept.SettledAt, kept.WholeReads));
 
         if (!whole)
-            _table.BeforeCount = _table.BeforeCountBetween = null;
+            _table.BeforeCounters = null;
+        var asked = _clock.GetUtcNow();
         await kept.RefreshAsync(null, whole, Cancel);
 
         Assert.Equal(OldTruth(), kept.Tree.Of(0, NewKey(0) - 1));
-        Assert.Equal((_clock.Now, true), (kept.SettledAt, kept.HasMark));
+        Assert.True(kept.SettledAt >= asked);
     }
 
     [Theory]
-    [InlineData(NewRows, new[] { 300, 500 })]
-    [InlineData(ReadingPace.FloodRows, new int[0])]
-    public async Task Only_a_flood_causes_pauses_and_their_length_follows_the_work(int rows, int[] pauses)
+    [InlineData(1000, 100, 300)]
+    [InlineData(1000, 5000, 500)]
+    [InlineData(10, 100, 0)]
+    public async Task Only_a_flood_causes_pauses_and_their_length_follows_the_work(int rows, int work, int pause)
     {
-        for (var i = 0; i < rows; i++)
-            _table.Insert(NewKey(i));
-        var clock = new PauseLog(_clock.Now);
-        var pace = new ReadingPace(_table, clock);
-        foreach (var milliseconds in (int[])[100, 5000])
-            await pace.PauseAsync("post", -milliseconds * clock.TimestampFrequency / 1000, Cancel);
-        Assert.Equal(pauses, clock.Milliseconds);
+        _table.BeforeCounters = () => Write(rows);
+        var pace = new ReadingPace(_table, _clock);
+        await pace.IsFloodedAsync("post", Cancel);
+        Assert.Equal(TimeSpan.FromMilliseconds(pause), await PauseAfterAsync(pace, TimeSpan.FromMilliseconds(work)));
     }
 
-    private async Task BudgetAsync(Engine engine)
+    [Fact]
+    public async Task Pauses_take_at_most_two_of_six_minutes()
+    {
+        _table.BeforeCounters = () => Write(NewRows);
+        var (pace, paused) = (new ReadingPace(_table, _clock), TimeSpan.Zero);
+        while (_clock.Elapsed < TimeSpan.FromMinutes(6))
+            paused += await PauseAfterAsync(pace, TimeSpan.FromMilliseconds(400));
+        Assert.InRange(paused.TotalSeconds, 110, 120.5);
+    }
+
+    private async Task<TimeSpan> PauseAfterAsync(ReadingPace pace, TimeSpan work)
+    {
+        var began = _clock.GetTimestamp();
+        _clock.Elapsed += work;
+        await pace.PauseAsync("post", began, Cancel);
+        return _clock.GetElapsedTime(began) - work;
+    }
+
+    private async Task LateCommitAsync(Engine engine)
     {
         using var server = await servers.StartAsync(engine);
         using var daemon = server.Login(server.Accounts.Daemon, TestServer.Schema);
-        using var writer = server.LoginAsAdmin();
+        using var deleter = server.LoginAsAdmin();
         await server.AdminAsync("SET GLOBAL innodb_stats_auto_recalc = OFF");
         foreach (var keys in Enumerable.Range(0, OldRows).Select(OldKey).Chunk(5000))
             await server.AdminAsync(Insert(keys));
         var reader = new Flooding(new RangeReader(daemon, server.Settings));
         var kept = new DigestedTable("post", reader, _clock);
-        // The counters of a server that has just started prove nothing.
-        await Eventually.IsTrueAsync(async () =>
-        {
-            var reads = kept.WholeReads;
-            await kept.RefreshAsync(null, whole: false, Cancel);
-            return kept.HasMark && kept.WholeReads == reads;
-        });
-        var wholeReads = kept.WholeReads;
-        await server.AdminAsync(Insert(Enumerable.Range(0, NewRows).Select(_ => NewKey(_newRows++))));
-        // As on a busy server, there is always an uncommitted row.
-        reader.WriteAsync = () => writer.RunAsync(c => c.Execute($"COMMIT; BEGIN; {Insert([NewKey(_newRows++)])}"), Soon, Cancel);
-
-        _clock.Now += TimeSpan.FromSeconds(1);
-        var before = await RowsReadAsync();
         await kept.RefreshAsync(null, whole: false, Cancel);
-        Assert.InRange(await RowsReadAsync() - before, NewRows, OldRows / 4);
-        Assert.Equal(_clock.Now, kept.SettledAt);
+        var before = (kept.SettledAt, kept.WholeReads);
+        reader.WriteAsync = () => server.AdminAsync(Insert(Enumerable.Range(0, NewRows).Select(_ => NewKey(_newRows++))));
+        _clock.Elapsed += TimeSpan.FromSeconds(1);
 
-        await server.AdminAsync($"DELETE FROM connect.post WHERE id = 0x{OldKey(7000):x32}");
+        await deleter.RunAsync(c => c.Execute($"BEGIN; DELETE FROM connect.post WHERE id = 0x{OldKey(7000):x32}"), Soon, Cancel);
         await kept.RefreshAsync(null, whole: false, Cancel);
-        Assert.Equal((OldRows - 1, wholeReads), (kept.Tree.Of(0, NewKey(0) - 1).Rows, kept.WholeReads));
+        Assert.Equal(OldRows, kept.Tree.Of(0, NewKey(0) - 1).Rows);
 
-        before = await RowsReadAsync();
+        await deleter.RunAsync(c => c.Execute("COMMIT"), Soon, Cancel);
         await kept.RefreshAsync(null, whole: false, Cancel);
-        Assert.InRange(await RowsReadAsync() - before, NewRows, OldRows / 4);
-
-        async Task<long> RowsReadAsync() =>
-            Convert.ToInt64((await server.AdminRowAsync("SHOW GLOBAL STATUS LIKE 'Handler_read_next'"))["Value"]);
+        Assert.Equal(OldRows - 1, kept.Tree.Of(0, NewKey(0) - 1).Rows);
+        Assert.Equal(before, (kept.SettledAt, kept.WholeReads));
 
         static string Insert(IEnumerable<UInt128> keys) =>
             "INSERT INTO connect.post (id, node, topic_id, author_id, body) VALUES "
@@ -144,54 +146,48 @@ public sealed class FloodedTableTests(TestServers servers)
     /// <summary>Digests that were proven just before a flood began.</summary>
     private async Task<DigestedTable> FloodedAsync()
     {
+        _table.Clock = () => _clock.GetUtcNow().UtcDateTime;
         for (var i = 0; i < OldRows; i++)
             _table.Insert(OldKey(i));
         var kept = new DigestedTable("post", _table, _clock);
         await kept.RefreshAsync(null, whole: false, Cancel);
-        Write(NewRows);
-        _table.BeforeCount = () => Write(NewRows / 2);
-        _table.BeforeCountBetween = () => Write(1);
+        _table.BeforeCounters = () => Write(NewRows);
         return kept;
+    }
 
-        void Write(int rows)
-        {
-            for (var i = 0; i < rows; i++)
-                _table.Insert(NewKey(_newRows++));
-        }
+    private void Write(int rows)
+    {
+        for (var i = 0; i < rows; i++)
+            _table.Insert(NewKey(_newRows++));
     }
 
     private RangeDigest OldTruth() => _table.TruthBefore(NewKey(0));
 
-    private static UInt128 OldKey(int number) => KeyPrefix.KeyOf(StandingClock.Start.AddDays(-10).AddSeconds(number));
+    private static UInt128 OldKey(int number) => KeyPrefix.KeyOf(PausedClock.Start.AddDays(-10).AddSeconds(number));
 
-    private static UInt128 NewKey(int number) => KeyPrefix.KeyOf(StandingClock.Start) + (uint)number;
+    private static UInt128 NewKey(int number) => KeyPrefix.KeyOf(PausedClock.Start) + (uint)number;
 
-    /// <summary>Keys stay new, however slow the machine is.</summary>
-    private sealed class StandingClock : TimeProvider
+    /// <summary>Advances only by delays, which end at once. So rates do not depend on the machine's speed.</summary>
+    private sealed class PausedClock : TimeProvider
     {
         public static readonly DateTimeOffset Start = DateTimeOffset.FromUnixTimeMilliseconds(0x01A0_0000_0000);
 
-        public DateTimeOffset Now { get; set; } = Start;
+        public TimeSpan Elapsed { get; set; }
 
-        public override DateTimeOffset GetUtcNow() => Now;
-    }
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    private sealed class PauseLog(DateTimeOffset now) : TimeProvider
-    {
-        public List<int> Milliseconds { get; } = [];
+        public override DateTimeOffset GetUtcNow() => Start + Elapsed;
 
-        public override DateTimeOffset GetUtcNow() => now;
-
-        public override long GetTimestamp() => 0;
+        public override long GetTimestamp() => Elapsed.Ticks;
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
-            Milliseconds.Add((int)dueTime.TotalMilliseconds);
-            return base.CreateTimer(callback, state, TimeSpan.FromMilliseconds(1), period);
+            Elapsed += dueTime;
+            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
         }
     }
 
-    /// <summary>Writes before each reading of counters or of committed rows.</summary>
+    /// <summary>Writes before each reading of counters.</summary>
     private sealed class Flooding(IRangeReader reader) : IRangeReader
     {
         public Func<Task> WriteAsync { get; set; } = () => Task.CompletedTask;
@@ -202,19 +198,14 @@ public sealed class FloodedTableTests(TestServers servers)
             return await reader.CountersAsync(cancel, table);
         }
 
-        public async Task<long> CountBetweenAsync(string table, UInt128 first, UInt128 last, CancellationToken cancel)
-        {
-            await WriteAsync();
-            return await reader.CountBetweenAsync(table, first, last, cancel);
-        }
+        public Task<long> CountBetweenAsync(string table, UInt128 first, UInt128 last, CancellationToken cancel) =>
+            reader.CountBetweenAsync(table, first, last, cancel);
 
         public Task<List<PrefixCount>> CountAsync(string table, UInt128 from, int digits, CancellationToken cancel) =>
             reader.CountAsync(table, from, digits, cancel);
 
         public Task<long> CountBeforeAsync(string table, UInt128 key, CancellationToken cancel) =>
             reader.CountBeforeAsync(table, key, cancel);
-
-        public Task<Tally> TallyAsync(string table, UInt128 from, CancellationToken cancel) => reader.TallyAsync(table, from, cancel);
 
         public Task<List<PrefixDigest>> DigestAsync(string table, UInt128 first, UInt128 last, int digits, CancellationToken cancel) =>
             reader.DigestAsync(table, first, last, digits, cancel);

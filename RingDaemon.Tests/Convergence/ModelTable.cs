@@ -25,13 +25,8 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
     /// <summary>Runs before each count, so that a test can write during a refresh.</summary>
     public Action? BeforeCount { get; set; }
 
-    /// <summary>Runs before each count of a range, with which the daemon also looks for a flood.</summary>
-    public Action? BeforeCountBetween { get; set; }
-
-    /// <summary>False if a row arrives during each tally.</summary>
-    public bool HasGaps { get; set; }
-
-    public long RowsCounted { get; private set; }
+    /// <summary>Runs before each reading of the counters.</summary>
+    public Action? BeforeCounters { get; set; }
 
     /// <summary>Runs after small tables were read together.</summary>
     public Action? AfterSmall { get; set; }
@@ -95,6 +90,9 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
 
     public void Rollback() => _inFlight.Clear();
 
+    /// <summary>Two threads that increment the counter at the same moment can lose a count.</summary>
+    public void LoseCount() => _modified--;
+
     /// <summary>Like ANALYZE TABLE, or an automatic update of the statistics. Both reset the counter.</summary>
     public void MakeStatistics() => (_modified, _statistics) = (0, Clock());
 
@@ -103,6 +101,7 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
 
     public Task<ModificationCounters?> CountersAsync(CancellationToken cancel, string? table = null)
     {
+        BeforeCounters?.Invoke();
         CounterReads++;
         var read = table is null ? names : [table];
         CountedTables += read.Count;
@@ -123,7 +122,6 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
     public Task<List<PrefixCount>> CountAsync(string table, UInt128 from, int digits, CancellationToken cancel)
     {
         BeforeCount?.Invoke();
-        RowsCounted += _rows.Keys.Count(key => key >= from);
         return Task.FromResult(
             _rows
                 .Where(r => r.Key >= from)
@@ -133,25 +131,11 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
         );
     }
 
-    public Task<long> CountBeforeAsync(string table, UInt128 key, CancellationToken cancel)
-    {
-        RowsCounted += _rows.Count;
-        return Task.FromResult((long)_rows.Count(r => r.Key < key));
-    }
+    public Task<long> CountBeforeAsync(string table, UInt128 key, CancellationToken cancel) =>
+        Task.FromResult((long)_rows.Count(r => r.Key < key));
 
-    public Task<long> CountBetweenAsync(string table, UInt128 first, UInt128 last, CancellationToken cancel)
-    {
-        BeforeCountBetween?.Invoke();
-        long rows = _rows.Keys.Count(key => key >= first && key <= last);
-        RowsCounted += rows;
-        return Task.FromResult(rows);
-    }
-
-    public Task<Tally> TallyAsync(string table, UInt128 from, CancellationToken cancel)
-    {
-        var rows = _rows.Keys.Concat(_inFlight.Keys).Count(key => key >= from);
-        return Task.FromResult(new Tally(_modified, rows, HasGaps ? _modified : _modified + 1));
-    }
+    public Task<long> CountBetweenAsync(string table, UInt128 first, UInt128 last, CancellationToken cancel) =>
+        Task.FromResult((long)_rows.Keys.Count(key => key >= first && key <= last));
 
     public Task<List<PrefixDigest>> DigestAsync(string table, UInt128 first, UInt128 last, int digits, CancellationToken cancel)
     {

@@ -18,9 +18,6 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     /// <summary>A quiet moment is unlikely after so many rows were written during the attempts.</summary>
     private const int MaxRowsMeanwhile = 200;
 
-    /// <summary>The number of tallies, one after the other, that try to fit between two inserts.</summary>
-    private const int MaxTallies = 20;
-
     /// <summary>No further attempt begins after this time. On a busy server each one can take seconds.</summary>
     private static readonly TimeSpan MaxAttemptTime = TimeSpan.FromSeconds(3);
 
@@ -39,9 +36,6 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
 
     /// <summary>The ranges have the right number of rows as of this time.</summary>
     private DateTimeOffset _countedAt;
-
-    /// <summary>The table was only counted when its counter proved nothing, so rows may have been updated.</summary>
-    private bool _mustBeRead;
 
     public string Name => name;
 
@@ -83,7 +77,7 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     {
         var attempts = mayWait ? MaxAttempts : 1;
         var given = counters is not null && MarkOf(counters) is { } mark ? mark with { At = Now - age } : null;
-        var read = whole || SettledAt is null || (_mustBeRead && !await Pace.IsFloodedAsync(name, cancel));
+        var read = whole || SettledAt is null;
         if (read)
             await ReadAgainAsync(attempts, cancel);
         var before = read ? null : given;
@@ -94,11 +88,11 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
             before ??= await MarkAsync(cancel);
             first ??= before;
             last = look == MaxAttempts || Now > end || (before is not null && first?.ModificationsUntil(before) > MaxRowsMeanwhile);
-            var outcome = await LookAsync(before, last, cancel);
+            var outcome = await LookAsync(before, ReferenceEquals(before, given) ? age : TimeSpan.Zero, last, cancel);
             // The whole table was read a moment ago. Once per refresh is enough.
-            if (outcome == Outcome.Settled || (outcome == Outcome.Unexplained && read))
+            if (outcome == Outcome.Settled || (outcome != Outcome.Busy && read))
                 return;
-            if (outcome == Outcome.Unexplained && await Pace.IsFloodedAsync(name, cancel))
+            if (outcome == Outcome.Flooded || (outcome == Outcome.Unexplained && await IsFloodedAsync(cancel)))
             {
                 await RecountAsync(cancel);
                 return;
@@ -163,33 +157,34 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
         /// <summary>Rows were written meanwhile, so check again.</summary>
         Busy,
 
+        /// <summary>So many rows keep arriving that a proof is unlikely.</summary>
+        Flooded,
+
         /// <summary>There were modifications other than inserted rows, or the counter cannot rule them out.</summary>
         Unexplained,
     }
 
-    private async Task<Outcome> LookAsync(TableMark? before, bool last, CancellationToken cancel)
+    private async Task<Outcome> LookAsync(TableMark? before, TimeSpan age, bool last, CancellationToken cancel)
     {
         var began = time.GetUtcNow();
         if (_mark is null || before is null)
         {
-            if (await Pace.IsFloodedAsync(name, cancel))
-                return Outcome.Unexplained;
+            if (await IsFloodedAsync(cancel))
+                return Outcome.Flooded;
             await FollowAsync(0, cancel);
             return Outcome.Settled;
         }
         if (_mark.ModificationsUntil(before) is not { } modified)
             return Outcome.Unexplained;
         if (modified == 0 && _mark.Rows == _tree.Total.Rows)
-            return Settle(before with { Rows = _mark.Rows }, began);
+            return Settle(before with { Rows = _mark.Rows }, began - age);
         // If an earlier attempt updated digests without a new mark, differences in single ranges prove nothing.
         var (matched, seen) = (_tree.Total.Rows == _mark.Rows, 0L);
-        var recent = KeyPrefix.KeyOf(_countedAt - Recent);
-        foreach (var start in new[] { recent, KeyPrefix.KeyOf(_countedAt - Day), UInt128.Zero })
+        foreach (var start in new[] { KeyPrefix.KeyOf(_countedAt - Recent), KeyPrefix.KeyOf(_countedAt - Day), UInt128.Zero })
         {
             var from = StartOfLeaf(start);
             var compared = await CompareCountsAsync(from, cancel);
-            var older = from == 0 ? 0 : _tree.Of(0, from - 1).Rows;
-            var rows = older + compared.Rows;
+            var rows = (from == 0 ? 0 : _tree.Of(0, from - 1).Rows) + compared.Rows;
             seen += compared.More + compared.Fewer;
             var after = await MarkAsync(cancel);
             await ReadChangedAsync(compared.Changed, cancel);
@@ -200,12 +195,10 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
                 return Settle(after with { Rows = rows }, began);
             if (quiet && from == 0 && matched && seen == until)
                 return Settle(after with { Rows = rows }, began);
-            if (start == recent && (!quiet || after.InFlight > 0) && await OnlyInsertedAsync(_mark, from, older, cancel) is { } proof)
-                return Settle(proof, began);
             if (!quiet && !last)
                 return Outcome.Busy;
-            if (!quiet && await Pace.IsFloodedAsync(name, cancel))
-                return Outcome.Unexplained;
+            if (!quiet && await IsFloodedAsync(cancel))
+                return Outcome.Flooded;
             if (from != 0)
                 continue;
             if (!quiet)
@@ -217,66 +210,27 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
         return Outcome.Busy;
     }
 
-    /// <summary>The proof for a table without a quiet moment. No count can find more additional rows than were inserted. So if it finds as
-    /// many as were modified by its end, nothing else has happened.</summary>
-    /// <param name="since">The last mark.</param>
-    /// <param name="from">The first key that is counted.</param>
-    /// <param name="older">The number of rows that the tree has before that key.</param>
-    /// <param name="cancel">Ends the attempts.</param>
-    /// <returns>A new mark; null if there is no proof.</returns>
-    private async Task<TableMark?> OnlyInsertedAsync(TableMark since, UInt128 from, long older, CancellationToken cancel)
-    {
-        var newest = UInt128.Max(from, KeyPrefix.KeyOf(time.GetUtcNow() - ReadingPace.Newest));
-        var known = older + await CountAsync(from, newest, cancel);
-        var mark = await TallyAsync(newest, t => known + t.Rows - since.Rows == t.ModifiedAfter - since.Counters.Modified, cancel);
-        return mark is not null && since.ModificationsUntil(mark) is not null ? mark with { Rows = known + mark.Rows } : null;
-    }
+    /// <summary>Always false for a table of one slice, because reading it takes less time than finding out.</summary>
+    private async Task<bool> IsFloodedAsync(CancellationToken cancel) =>
+        _tree.Total.Rows > RangeReader.SliceRows && await Pace.IsFloodedAsync(name, cancel);
 
-    /// <summary>Counts all rows in slices, which finds missing and additional rows. A new mark then saves the next refresh this
-    /// work.</summary>
+    /// <summary>Counts all rows in slices, which finds missing and additional rows. It cannot find updates, so the mark and <see
+    /// cref="SettledAt"/> stay as they are.</summary>
     private async Task RecountAsync(CancellationToken cancel)
     {
         var began = time.GetUtcNow();
-        var newest = KeyPrefix.KeyOf(began - ReadingPace.Newest);
-        // The mark comes first, so that the next refresh notices a change behind the slices.
-        var hasCounters = await MarkAsync(cancel) is not null;
-        var mark = hasCounters ? await TallyAsync(newest, t => t.ModifiedBefore == t.ModifiedAfter, cancel) : null;
-        var end = StartOfLeaf(UInt128.Min(newest, KeyPrefix.KeyOf(_countedAt - Recent)));
-        var rows = await CountAsync(end, newest, cancel);
+        var end = StartOfLeaf(KeyPrefix.KeyOf(_countedAt - Recent));
         for (UInt128 first = 0; first < end; )
         {
             var (started, last) = (time.GetTimestamp(), UInt128.Min(_tree.LastOfRows(first, RangeReader.SliceRows), end - 1));
-            var found = await reader.CountBetweenAsync(name, first, last, cancel);
-            if (found != _tree.Of(first, last).Rows)
+            if (await reader.CountBetweenAsync(name, first, last, cancel) != _tree.Of(first, last).Rows)
                 await ReadRangeAsync(first, last, cancel);
-            rows += found;
             first = last + 1;
             await Pace.PauseAsync(name, started, cancel);
         }
         await FollowAsync(end, cancel);
-        _mark = mark is null ? null : mark with { Rows = rows + mark.Rows };
         _countedAt = began;
-        _mustBeRead = true;
     }
-
-    /// <returns>The mark of the first tally that fits, with the rows from <paramref name="from"/> on; null if none does.</returns>
-    private async Task<TableMark?> TallyAsync(UInt128 from, Func<Tally, bool> fits, CancellationToken cancel)
-    {
-        var end = Now + MaxAttemptTime;
-        for (var attempt = 0; attempt < MaxTallies && Now <= end; attempt++)
-        {
-            var tally = await reader.TallyAsync(name, from, cancel);
-            if (fits(tally))
-                return (await MarkAsync(cancel))?.With(tally);
-        }
-        return null;
-    }
-
-    /// <param name="first">The first key.</param>
-    /// <param name="end">The key after the last one.</param>
-    /// <param name="cancel">Ends the query.</param>
-    private async Task<long> CountAsync(UInt128 first, UInt128 end, CancellationToken cancel) =>
-        first < end ? await reader.CountBetweenAsync(name, first, end - 1, cancel) : 0;
 
     /// <summary>Updates the digests for rows that were added or removed, without a proof that nothing else changed.</summary>
     private async Task FollowAsync(UInt128 from, CancellationToken cancel) =>
@@ -293,9 +247,7 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
 
     private Outcome Settle(TableMark mark, DateTimeOffset at)
     {
-        (_mark, _countedAt) = (mark, at);
-        if (!_mustBeRead)
-            SettledAt = at;
+        (_mark, _countedAt, SettledAt) = (mark, at, at);
         return Outcome.Settled;
     }
 
@@ -307,31 +259,21 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     public async Task ReadFirstAsync(TimeSpan pause, CancellationToken cancel, bool mayWait = true)
     {
         if (SettledAt is null)
-            await ReadWholeAsync(() => CleanMarkAsync(mayWait ? MaxAttempts : 1, cancel), _ => Task.Delay(pause, time, cancel), cancel);
+            await ReadWholeAsync(mayWait ? MaxAttempts : 1, _ => Task.Delay(pause, time, cancel), cancel);
     }
 
-    private Task ReadAgainAsync(int attempts, CancellationToken cancel)
-    {
-        return ReadWholeAsync(NewMarkAsync, began => Pace.PauseAsync(name, began, cancel), cancel);
-
-        async Task<TableMark?> NewMarkAsync()
-        {
-            if (SettledAt is null || !await Pace.IsFloodedAsync(name, cancel))
-                return await CleanMarkAsync(attempts, cancel);
-            await RecountAsync(cancel);
-            return _mark;
-        }
-    }
+    private Task ReadAgainAsync(int attempts, CancellationToken cancel) =>
+        ReadWholeAsync(attempts, began => Pace.PauseAsync(name, began, cancel), cancel);
 
     /// <summary>Reads all rows. The digests then include everything committed before the start, and the mark shows later
     /// modifications.</summary>
-    /// <param name="markAsync">Takes that mark.</param>
+    /// <param name="attempts">The number of attempts to take that mark.</param>
     /// <param name="pauseAsync">Runs between two slices, and gets the timestamp at which the first of them began.</param>
     /// <param name="cancel">Ends the reading.</param>
-    private async Task ReadWholeAsync(Func<Task<TableMark?>> markAsync, Func<long, Task> pauseAsync, CancellationToken cancel)
+    private async Task ReadWholeAsync(int attempts, Func<long, Task> pauseAsync, CancellationToken cancel)
     {
         var (began, readsBefore) = (time.GetUtcNow(), WholeReads);
-        var mark = await markAsync();
+        var mark = await CleanMarkAsync(attempts, cancel);
         var tree = new DigestTree();
         UInt128 from = 0;
         while (await reader.SliceAsync(name, from, cancel) is { } slice)
@@ -348,7 +290,7 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
         if (WholeReads != readsBefore)
             return; // another call has read the whole table
         (_tree, _mark, _next, SettledAt) = (tree, mark, 0, began);
-        (_countedAt, _mustBeRead) = (began, false);
+        _countedAt = began;
         WholeReads++;
     }
 

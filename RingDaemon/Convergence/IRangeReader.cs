@@ -20,10 +20,6 @@ public readonly record struct Slice(UInt128 Last, int Digits)
     }
 }
 
-/// <summary>A number of rows, also uncommitted ones, and the table's counter of modified rows just before and after they were
-/// counted.</summary>
-public readonly record struct Tally(long ModifiedBefore, long Rows, long ModifiedAfter);
-
 /// <summary>Queries on key ranges of this node's own server. Each answer is consistent.</summary>
 public interface IRangeReader
 {
@@ -40,9 +36,6 @@ public interface IRangeReader
 
     /// <summary>Counts the rows of a range. Both ends are inclusive.</summary>
     Task<long> CountBetweenAsync(string table, UInt128 first, UInt128 last, CancellationToken cancel);
-
-    /// <summary>Counts the rows from a key to the end of the table. Needs a server that provides the counters.</summary>
-    Task<Tally> TallyAsync(string table, UInt128 from, CancellationToken cancel);
 
     /// <summary>Counts the rows of a range and computes their digests, by the first digits of their keys, sorted. Both ends are
     /// inclusive.</summary>

@@ -87,30 +87,6 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
             cancel
         );
 
-    /// <remarks>One round trip, so that it fits between two inserts. The counter includes uncommitted rows, and a busy table always has
-    /// some.</remarks>
-    public Task<Tally> TallyAsync(string table, UInt128 from, CancellationToken cancel) =>
-        database.RunAsync(
-            connection =>
-            {
-                var counter = $"SELECT MAX(MODIFIED_COUNTER) FROM information_schema.{_dialect.CountersView} WHERE NAME = @name";
-                using var answers = connection.QueryMultiple(
-                    $"""
-                    {counter};
-                    SET TRANSACTION ISOLATION LEVEL READ UNCOMMITTED;
-                    SELECT COUNT(*) FROM {TableRows.Quoted(settings, table)} WHERE id >= @from;
-                    {counter}
-                    """,
-                    new { name = $"{settings.Database.Schema}/{table}", from = KeyPrefix.Bytes(from) }
-                );
-                return new Tally(Next(), Next(), Next());
-
-                long Next() => answers.ReadSingle<long?>() ?? 0;
-            },
-            Deadline,
-            cancel
-        );
-
     public Task<List<PrefixDigest>> DigestAsync(string table, UInt128 first, UInt128 last, int digits, CancellationToken cancel) =>
         database.RunAsync(
             connection =>

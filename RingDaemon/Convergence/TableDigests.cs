@@ -46,15 +46,14 @@ public sealed class TableDigests : IDisposable
     private readonly IReplicationServer _server;
     private readonly NodeSettings _settings;
     private readonly TimeProvider _time;
-    private readonly ReadingPace _pace;
     private readonly DigestedTable[] _tables;
     private int _rotating;
 
     public TableDigests(IRangeReader reader, IReplicationServer server, NodeSettings settings, TimeProvider time)
     {
         (_reader, _server, _settings, _time) = (reader, server, settings, time);
-        _pace = new(reader, time);
-        _tables = [.. BoardSchema.Tables.Select(table => new DigestedTable(table, reader, time) { Pace = _pace })];
+        var pace = new ReadingPace(reader, time);
+        _tables = [.. BoardSchema.Tables.Select(table => new DigestedTable(table, reader, time) { Pace = pace })];
     }
 
     /// <summary>Updates and returns the digests.</summary>
@@ -64,7 +63,6 @@ public sealed class TableDigests : IDisposable
         InTurnAsync(
             async () =>
             {
-                _pace.Begin();
                 var (asked, position) = (_time.GetUtcNow(), await _server.PositionAsync(cancel));
                 var counters = whole ? null : await _reader.CountersAsync(cancel);
                 var countedAt = _time.GetTimestamp();

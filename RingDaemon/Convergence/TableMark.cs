@@ -50,7 +50,4 @@ public sealed record TableMark(
 
     /// <summary>Whether the table was not changed between the two marks.</summary>
     public bool SameAs(TableMark later) => ModificationsUntil(later) == 0;
-
-    /// <summary>The mark for the moment of a tally that was taken just before this one.</summary>
-    public TableMark With(Tally tally) => this with { Counters = Counters with { Modified = tally.ModifiedAfter }, Rows = tally.Rows };
 }

@@ -34,9 +34,6 @@ internal interface IDialect
     /// <param name="rows">Rows to look up after the position was read, when all rows up to it are visible.</param>
     GtidSet WaitAndRead(DbConnection connection, GtidSet position, string? ownOrigin, TimeSpan timeout, RowLookup rows);
 
-    /// <summary>The view in <c>information_schema</c> that has the counters of changed rows.</summary>
-    string CountersView { get; }
-
     /// <summary>InnoDB's counters of changed rows, of one table or (null) of all. Needs the account Daemon.</summary>
     ModificationCounters Counters(DbConnection connection, string schema, string? table);
 }

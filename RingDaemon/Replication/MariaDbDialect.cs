@@ -94,10 +94,8 @@ internal sealed class MariaDbDialect : IDialect
         return Parse(values[0]).Union(Parse(values[1]).Only(values[2]));
     }
 
-    public string CountersView => "INNODB_SYS_TABLESTATS";
-
     public ModificationCounters Counters(DbConnection connection, string schema, string? table) =>
-        ModificationCounters.Read(connection, schema, table, CountersView);
+        ModificationCounters.Read(connection, schema, table, "INNODB_SYS_TABLESTATS");
 
     private static GtidSet Parse(string? text) => GtidSet.Parse(Engine.MariaDB, text);
 }

@@ -36,11 +36,9 @@ internal sealed class MySqlDialect : IDialect
     public GtidSet WaitAndRead(DbConnection connection, GtidSet position, string? ownOrigin, TimeSpan timeout, RowLookup rows) =>
         GtidSet.Parse(Engine.MySQL, rows.After(connection, "WAIT_FOR_EXECUTED_GTID_SET", position, timeout, "@@GLOBAL.gtid_executed")[0]);
 
-    public string CountersView => "INNODB_TABLESTATS";
-
     public ModificationCounters Counters(DbConnection connection, string schema, string? table)
     {
         connection.Execute("SET SESSION information_schema_stats_expiry = 0"); // otherwise the time of the last change can be a day old
-        return ModificationCounters.Read(connection, schema, table, CountersView);
+        return ModificationCounters.Read(connection, schema, table, "INNODB_TABLESTATS");
     }
 }
