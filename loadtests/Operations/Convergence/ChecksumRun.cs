@@ -130,7 +130,6 @@ public static class ChecksumRun
         }
     }
 
-    /// <summary>Inserts posts directly with the board's account. They reach the other nodes by replication.</summary>
     /// <summary>Changes one node outside the binary log. On MariaDB the superuser deletes a row on the second node. MySQL's superuser is
     /// locked, so the daemon's account adds a row on the first node.</summary>
     private static async Task TamperAsync(RingUnderTest ring, CancellationToken cancel)

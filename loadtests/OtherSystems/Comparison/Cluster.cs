@@ -93,7 +93,7 @@ public abstract class Cluster : IAsyncDisposable
         var (ended, accepted) = (Clock.Now, log.Accepted.Count());
         var rows = $"FROM post WHERE topic_id IN ({string.Join(", ", topics.Select(t => $"x'{t:N}'"))})";
         foreach (var node in Nodes)
-            await Poll.WithinAsync(ReadTimeout, ReadInterval, async () => await CountAsync(node) >= accepted, cancel);
+            await WhileGrowingAsync(node);
         var catchUp = Clock.Milliseconds(ended, Clock.Now) / 1000;
         double? search = await SearchedAsync(topics, cancel) ? Clock.Milliseconds(ended, Clock.Now) / 1000 : null;
         // Comparing the ids takes time that is not the system's.
@@ -102,7 +102,21 @@ public abstract class Cluster : IAsyncDisposable
             lost.UnionWith(await MissingAsync(node, $"SELECT id {rows}", [.. log.Accepted], cancel));
         return new(log, catchUp, search, lost.Count);
 
-        Task<long> CountAsync(ClusterNode node) => ScalarAsync<long>(node, $"SELECT COUNT(*) {rows}", cancel);
+        // Rows that a node still lacks when it gets no more are counted as lost.
+        async Task WhileGrowingAsync(ClusterNode node)
+        {
+            for (long known = -1, count = 0; count > known && count < accepted; )
+            {
+                known = count;
+                await Poll.WithinAsync(ReadTimeout, ReadInterval, HasAllAsync, cancel);
+
+                async Task<bool> HasAllAsync()
+                {
+                    count = await ScalarAsync<long>(node, $"SELECT COUNT(*) {rows}", cancel);
+                    return count >= accepted;
+                }
+            }
+        }
     }
 
     /// <summary>Waits until every node has at least as many rows as were acknowledged.</summary>

@@ -90,8 +90,8 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
 
             - **A write is not the same work.** Connect gets a post through HTTP. It checks the token, the topic and the text, and indexes
               the post for the search. The other systems get one INSERT of the same row, and run no application.
-            - **Connect's search pauses under full load**, and catches up afterwards. So the first rate does not include the indexing, and
-              the second one does. That one is somewhat too low, because a board needs a few seconds to notice that the load has ended.
+            - **Connect's search pauses under full load**, and catches up afterwards. So only the third rate includes the
+              indexing. That one is somewhat too low, because a board needs a few seconds to notice that the load has ended.
             - **Connect saves several posts in one transaction.** The other systems commit each row separately. An application that
               batches its rows would get more from them.
             - **An acknowledgement promises different things.** Connect answers when a second node has committed the post. Galera and
