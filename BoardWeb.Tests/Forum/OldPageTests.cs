@@ -13,6 +13,9 @@ namespace Connect.BoardWeb.Tests.Forum;
 /// <summary>The short ways of pages that are in no cache give what the long ones give.</summary>
 public sealed class OldPageTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
+    /// <summary>A last paragraph with a link makes a text take all steps.</summary>
+    private const string Link = "\n\nEnd http://example.org";
+
     [Fact]
     public void An_old_topic_is_kept_only_when_members_come_again()
     {
@@ -26,11 +29,9 @@ public sealed class OldPageTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.True(demand.Keeps(topics[1], Viewer.Guest));
     }
 
-    /// <summary>A last paragraph with a link makes a text take all steps.</summary>
     [Fact]
     public void Texts_look_the_same_without_the_parser_and_without_its_later_steps()
     {
-        const string Link = "\n\nEnd http://example.org";
         string[] words = ["Word", "é", "日本", "😄", " ", " ", "\n", "\n\n", "\nA", "www", "1", "\u00A0", "\u2028", "**", "\n> ", "\n- "];
         var (random, end, plain) = (new Random(1), MarkdownText.ToHtml(Link), 0);
         for (var i = 0; i < 5000; i++)
@@ -43,6 +44,41 @@ public sealed class OldPageTests(MariaDbStage mariaDb, MySqlStage mysql)
             Assert.Equal(Excerpt.PlainText(text + "\n\n***"), Excerpt.PlainText(text));
         }
         Assert.InRange(plain, 200, 4000);
+    }
+
+    [Fact]
+    public void Simple_quotes_lists_bold_words_and_code_look_the_same_without_the_parser()
+    {
+        string[] starts = ["Word", "日本", "> Word", "- Word", "**Bold**", "`code`"];
+        string[] words =
+        [
+            "é",
+            " é",
+            " **a \"b\" 1**",
+            " `a  b`",
+            " **日**",
+            "\n",
+            "\n\n",
+            ".",
+            "\nA",
+            "\n> A",
+            "\n- A",
+            "\n\n> A",
+            "\n\n- A",
+        ];
+        var (random, simple) = (new Random(1), 0);
+        for (var i = 0; i < 20_000; i++)
+        {
+            var text = starts[i % starts.Length] + string.Concat(random.GetItems(words, 4));
+            var sign = i % 2 == 0 ? "*` >-!=#1\u00A0"[random.Next(10)] : (char)random.Next(127);
+            if (i % 5 > 0)
+                text = text.Insert(random.Next(text.Length + 1), $"{sign}");
+            if (SimpleMarkdown.ToHtml(text) is not { } html)
+                continue;
+            simple++;
+            Assert.Equal((text, MarkdownText.ToHtml(text + Link)), (text, html + MarkdownText.ToHtml(Link)));
+        }
+        Assert.InRange(simple, 1000, 15_000);
     }
 
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using Connect.BoardWeb.Languages;
 
 namespace Connect.BoardWeb.Forum.Posts;
@@ -8,7 +7,7 @@ namespace Connect.BoardWeb.Forum.Posts;
 public static class PlainParagraphs
 {
     /// <summary>What can mean something within a line. A colon can begin an emoji, and an address has a slash, a colon or "www.".</summary>
-    private static readonly SearchValues<char> Signs = SearchValues.Create([
+    internal static readonly SearchValues<char> Signs = SearchValues.Create([
         .. @"\`*_[]<>&|~:/" + Mentions.AtSigns,
         .. Enumerable.Range(0, 0xA0).Select(c => (char)c).Where(c => char.IsControl(c) && c != '\n'),
     ]);
@@ -23,22 +22,5 @@ public static class PlainParagraphs
             if (text[range] is [var first, ..] line && (!char.IsLetter(first) || char.IsWhiteSpace(line[^1])))
                 return false;
         return true;
-    }
-
-    /// <param name="body">A text for which <see cref="Are"/> is true.</param>
-    public static string ToHtml(string body)
-    {
-        var html = new StringBuilder(body.Length + 64);
-        var (text, isOpen) = (body.Replace("\"", "&quot;", StringComparison.Ordinal), false);
-        foreach (var range in text.AsSpan().Split('\n'))
-        {
-            var line = text.AsSpan(range);
-            if (!line.IsEmpty)
-                html.Append(isOpen ? "<br />\n" : "<p>").Append(line);
-            else if (isOpen)
-                html.Append("</p>\n");
-            isOpen = !line.IsEmpty;
-        }
-        return html.Append(isOpen ? "</p>\n" : "").ToString();
     }
 }
