@@ -75,6 +75,7 @@ internal static class CoreServices
             .AddSingleton<PostReview>();
         services
             .AddSingleton<MarkdownText>()
+            .AddProjection<PostsWithParts>()
             .AddSingleton<PostReader>()
             .AddSingleton<TopicLinks>()
             .AddSingleton<PostPages>()

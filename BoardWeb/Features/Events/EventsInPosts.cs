@@ -4,6 +4,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Web.Fragments;
+using Connect.Node.Tables;
 using Microsoft.AspNetCore.Mvc.ViewFeatures;
 
 namespace Connect.BoardWeb.Features.Events;
@@ -13,7 +14,9 @@ internal sealed class EventsInPosts(EventDirectory events, Attendance attendance
     : IPostPart,
         IReportedPart
 {
-    public string? Condition => events.IsUsed ? "(SELECT 1 FROM topic_event v WHERE v.post_id = p.id LIMIT 1) IS NOT NULL" : null;
+    public Table Source => CoreTables.TopicEvent;
+
+    public bool CanRead => events.IsUsed;
 
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {

@@ -32,7 +32,9 @@ internal sealed class PollReader(BoardDatabase database, ChangeFeed feed, Merged
 
     public Type? BelowOf(PostView post) => Poll.Of(post) is null ? null : typeof(PollCard);
 
-    public string Condition => feed.Has(CoreTables.SecretVote) ? "EXISTS (SELECT 1 FROM poll WHERE poll.post_id = p.id)" : "FALSE";
+    public Table Source => CoreTables.Poll;
+
+    public bool CanRead => feed.Has(CoreTables.SecretVote);
 
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {

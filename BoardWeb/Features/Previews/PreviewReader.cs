@@ -37,8 +37,9 @@ public sealed class PreviewReader(
 
     public Type? BelowOf(PostView post) => post.DetailOf<ShownPreview>() is null ? null : typeof(PreviewCards);
 
-    public string Condition =>
-        feed.Has(CoreTables.LinkPreview) ? "EXISTS (SELECT 1 FROM link_preview WHERE link_preview.post_id = p.id)" : "FALSE";
+    public Table Source => CoreTables.LinkPreview;
+
+    public bool CanRead => feed.Has(CoreTables.LinkPreview);
 
     /// <summary>The reader with the fewest rights who can open the board.</summary>
     private Viewer Everybody => Viewer.Guest with { IsMember = board.Current.Entry.MembersOnly };

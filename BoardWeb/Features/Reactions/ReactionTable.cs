@@ -72,7 +72,7 @@ public sealed class ReactionTable(MergedAccounts merged) : IPostPart
 
     public void AddToFoot(HtmlBuilder html, PostView post) => ReactionLinks.AddTo(html, post);
 
-    public string Condition => "(SELECT 1 FROM reaction r WHERE r.post_id = p.id LIMIT 1) IS NOT NULL";
+    public Table Source => Declaration;
 
     /// <summary>The counts in the order of <see cref="ReactionKind.All"/>. Unknown kinds of later versions are left out.</summary>
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Web.Fragments;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
@@ -20,9 +21,12 @@ public interface IPostPart
     /// <summary>A Razor component for a block below the text, which reads only its parameter <c>Post</c>. Null for most posts.</summary>
     Type? BelowOf(PostView post) => null;
 
-    /// <summary>An SQL condition for the posts <c>p</c> that <see cref="Read"/> gets; null for none. It is part of the query for posts,
-    /// so other pages need no statement for this part.</summary>
-    string? Condition => null;
+    /// <summary><see cref="Read"/> gets the posts that a row of this table names in its followed and indexed column <c>post_id</c>. So
+    /// other pages need no statement for this part. Null for none.</summary>
+    Table? Source => null;
+
+    /// <summary>False while <see cref="Read"/> must not be called, or would find nothing.</summary>
+    bool CanRead => true;
 
     /// <summary>Details for all readers. They are read and cached with the posts, so their table must be followed by its post.</summary>
     IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts) => [];
@@ -44,7 +48,10 @@ internal static class PostParts
 {
     /// <summary>SQL for <see cref="PostRow.Parts"/>.</summary>
     public static string Bits(this IPostPart[] parts) =>
-        string.Concat(parts.Select((part, i) => part.Condition is { } has ? $"IF({has}, {1L << i}, 0) + " : "")) + "0";
+        string.Concat(parts.Select((part, i) => part is { Source: { } table, CanRead: true } ? Bit(table, i) : "")) + "0";
+
+    private static string Bit(Table table, int index) =>
+        $"IF((SELECT 1 FROM {table} attached WHERE attached.post_id = p.id LIMIT 1) IS NULL, 0, {1L << index}) + ";
 }
 
 /// <summary>A detail with texts. Caches of posts count its size.</summary>

@@ -9,9 +9,10 @@ namespace Connect.BoardWeb.Forum.Posts;
 /// <summary>
 /// Reads posts about which <see cref="Access.AccessRule"/> has nothing to decide, as on most pages. It gives up if any of <see
 /// cref="Access.PostFacts.Absence"/> may apply to a post, or to one that it replies to. Then only <see cref="Access.PostSql"/> can tell
-/// who gets which. People come from <see cref="Authors"/>, so the caller must have waited for the feed.
+/// who gets which. People and parts come from memory, so the caller must have waited for the feed. Revisions and reviews do not, because a
+/// repair can bring a post together with its deletion before the feed hears of it.
 /// </summary>
-internal sealed class PlainPosts(Authors authors, TopicRenewal renewal, IPostPart[] parts)
+internal sealed class PlainPosts(Authors authors, TopicRenewal renewal, PostsWithParts attached)
 {
     /// <summary>It has only the 16 bytes of the id for an approval without a reason.</summary>
     private const string Review = "CONCAT(d.id, d.value, d.reason)";
@@ -30,9 +31,9 @@ internal sealed class PlainPosts(Authors authors, TopicRenewal renewal, IPostPar
     /// <returns>One more than fit on a page; null if it gives up.</returns>
     public List<PostRow>? OfPage(DbConnection connection, Guid topic, string bound, Guid id, bool backwards)
     {
-        var isAsWritten = renewal.AsWritten(topic) is not null;
+        var (isAsWritten, knowsParts) = (renewal.AsWritten(topic) is not null, attached.IsComplete);
         var which = $"FORCE INDEX (by_topic) WHERE p.topic_id = ? {bound.Replace("@id", "?", StringComparison.Ordinal)}";
-        var sql = Sql(isAsWritten ? "NULL" : OfTopic, which, $"{(backwards ? "DESC" : "ASC")} LIMIT {PostReader.PageSize + 1}");
+        var sql = Sql(knowsParts, isAsWritten ? "NULL" : OfTopic, which, $"{(backwards ? "DESC" : "ASC")} LIMIT {PostReader.PageSize + 1}");
         Guid[] ids = isAsWritten ? [topic] : [topic, topic];
         return WithPeople(connection, connection.QueryPrepared(sql, bound.Length == 0 ? ids : [.. ids, id], RowOf));
     }
@@ -41,13 +42,14 @@ internal sealed class PlainPosts(Authors authors, TopicRenewal renewal, IPostPar
     public List<PostRow>? Among(DbConnection connection, IReadOnlyCollection<Guid> ids) => WithPeople(connection, Read(connection, ids));
 
     /// <summary>Null if the post is not plain.</summary>
-    private static PostRow? RowOf(DbDataReader row)
+    private PostRow? RowOf(DbDataReader row)
     {
         var (own, ofTopic) = (row.GetValue(7), row.GetValue(10));
         if (own is not (DBNull or byte[] { Length: 16 }) || ofTopic is not (DBNull or byte[] { Length: 16 }) || row.GetInt64(8) != 0)
             return null;
-        var (isChanged, parts) = (row.GetInt64(6) != 0, row.GetInt64(9));
-        return new(row.IdAt(0), row.GetInt64(1), row.IdAt(2), row.IdAt(3), row.IdOrNullAt(4), row.GetString(5), isChanged, parts)
+        var (post, isChanged) = (row.IdAt(0), row.GetInt64(6) != 0);
+        var parts = row.IsDBNull(9) ? attached.Of(post) : row.GetInt64(9);
+        return new(post, row.GetInt64(1), row.IdAt(2), row.IdAt(3), row.IdOrNullAt(4), row.GetString(5), isChanged, parts)
         {
             Review = ApprovalOf(own),
             TopicReview = ApprovalOf(ofTopic),
@@ -56,11 +58,12 @@ internal sealed class PlainPosts(Authors authors, TopicRenewal renewal, IPostPar
         static Approval? ApprovalOf(object review) => review is byte[] id ? new(Ids.Of(id), Approval.Approved, "") : null;
     }
 
-    private string Sql(string ofTopic, string which, string end = "") =>
-        $"SELECT {Columns}, {parts.Bits()}, {ofTopic} FROM post p {which} AND {ValidId.Is("p.id")} ORDER BY p.id {end}";
+    private string Sql(bool knowsParts, string ofTopic, string which, string end = "") =>
+        $"SELECT {Columns}, {(knowsParts ? "NULL" : attached.Parts.Bits())}, {ofTopic} "
+        + $"FROM post p {which} AND {ValidId.Is("p.id")} ORDER BY p.id {end}";
 
     private List<PostRow?> Read(DbConnection connection, IReadOnlyCollection<Guid> ids) =>
-        ids.Count == 0 ? [] : connection.QueryAmong(Sql(OfTopics, $"WHERE p.id IN {PreparedSql.List}"), ids, RowOf);
+        ids.Count == 0 ? [] : connection.QueryAmong(Sql(attached.IsComplete, OfTopics, $"WHERE p.id IN {PreparedSql.List}"), ids, RowOf);
 
     private List<PostRow>? WithPeople(DbConnection connection, List<PostRow?> found)
     {

@@ -58,7 +58,7 @@ public sealed class PostReader(
     MergedAccounts merged,
     Authors authors,
     TopicRenewal renewal,
-    IEnumerable<IPostPart> parts
+    PostsWithParts attached
 )
 {
     public const int PageSize = 50;
@@ -98,9 +98,9 @@ public sealed class PostReader(
     private static readonly string HasPlace =
         $"({Stored.Removal}.id IS NULL OR (SELECT {Removal.Spares("t")} FROM topic t WHERE t.id = @topic) = 0)";
 
-    private readonly IPostPart[] _parts = [.. parts];
+    private readonly IPostPart[] _parts = attached.Parts;
 
-    private PlainPosts Plain => field ??= new(authors, renewal, _parts);
+    private PlainPosts Plain => field ??= new(authors, renewal, attached);
 
     /// <summary>Reads one page of a topic.</summary>
     public async Task<PostPage> PageAsync(Guid topic, PageFrom from, Guid? id, Viewer viewer, CancellationToken cancel) =>

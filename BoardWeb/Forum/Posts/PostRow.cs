@@ -2,7 +2,7 @@ namespace Connect.BoardWeb.Forum.Posts;
 
 /// <summary>A post as a statement has found it, without its revisions and details.</summary>
 /// <param name="IsChanged">It has a revision.</param>
-/// <param name="Parts">A bit for each <see cref="IPostPart"/> whose condition is true.</param>
+/// <param name="Parts">A bit for each <see cref="IPostPart"/> that may have rows for it.</param>
 internal sealed record PostRow(Guid Id, long Origin, Guid Topic, Guid AuthorId, Guid? InReplyTo, string Body, bool IsChanged, long Parts)
 {
     /// <summary>Null if the account has not arrived.</summary>
