@@ -128,9 +128,9 @@ public static class Board
         services.AddWebhooks();
         services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddJobs<AlertWatch>();
         services.AddSingleton<TopicPageReader>();
-        services.AddSingleton<ComponentHtml>().AddSingleton<Authors>().AddSingleton<TopicRowHtml>();
+        services.AddSingleton<ComponentHtml>().AddSingleton<Authors>().AddSingleton<TopicRowHtml>().AddSingleton<HereHtml>();
         services.AddScoped<PageLook>().AddSingleton(new PagePart(PageSlot.ChannelSettings, "/Pages/Administration/_ChannelColor.cshtml"));
-        services.AddSingleton<CompressedFragments>().AddSingleton<PageTemplates>().AddSingleton<SharedPartials>().AddScoped<MemberParts>();
+        services.AddSingleton<CompressedFragments>().AddSingleton<PageFrames>().AddSingleton<SharedPartials>().AddScoped<MemberParts>();
         services.AddCoreSections();
         Pages.Administration.EntryServices.Add(services);
         Pages.Administration.InboxServices.Add(services);

@@ -52,7 +52,7 @@ public sealed class PostFormTests
         string[] parts =
         [
             Excerpt.Of(text[..Excerpt.SourceLength]).Text,
-            PostContent.Of(MarkdownText.ToHtml(Spoilers.Remove(text))).Text,
+            PostContent.TextOf(MarkdownText.ToHtml(Spoilers.Remove(text)), new char[10_000], []).ToString(),
             PostRules.Quote("Ann", text),
             Excerpt.PlainText($"{text} {new string('*', 5000)}"),
             folded.QuerySelector(".folded > summary")!.TextContent,

@@ -69,7 +69,7 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
         var (annId, benId) = (await SignUpAsync(ann), await SignUpAsync(ben));
         plain.SetCookie("connect", ben.Cookie("connect")!);
         using var admin = ring.Admin(ring.A);
-        var (topic, templates) = (await ring.TopicAsync(), ring.A.Service<PageTemplates>());
+        var (topic, frames) = (await ring.TopicAsync(), ring.A.Service<PageFrames>());
         var (address, last) = ($"/t/{topic}", await ReplyAsync(admin, topic, "two"));
         foreach (var account in new[] { annId, benId })
             await ring.A.Service<ReadMarks>().MarkAsync(account, topic, last, default);
@@ -78,9 +78,9 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
             async () =>
             {
                 await ann.GoAsync(address);
-                var before = templates.Used;
+                var before = frames.Used;
                 shared = await ben.GoAsync(address);
-                return templates.Used > before && WithoutTokens(shared) == WithoutTokens(await plain.GoAsync(address));
+                return frames.Used > before && WithoutTokens(shared) == WithoutTokens(await plain.GoAsync(address));
             },
             "Ben gets his own page from Ann's"
         );

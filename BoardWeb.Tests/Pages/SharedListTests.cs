@@ -28,18 +28,18 @@ public sealed class SharedListTests(MariaDbStage ring)
         var (first, second) = (await ring.TopicAsync(body: $"Hello @\"{ben.Name}\""), await ring.TopicAsync());
         var reply = await IdAsync(admin.PostAsJsonAsync($"/api/v1/topics/{second}/posts", new { body = "two" }));
         await ring.A.Service<ReadMarks>().MarkAsync(ann.Id, second, reply, default);
-        var templates = ring.A.Service<PageTemplates>();
+        var frames = ring.A.Service<PageFrames>();
         foreach (var list in (string[])["/", "/c/general"])
         {
             IHtmlDocument his = null!;
-            // A template can expire between the two requests.
+            // A frame can expire between the two requests.
             await Wait.UntilAsync(
                 async () =>
                 {
                     await ann.Browser.GoAsync(list);
-                    var before = templates.Used;
+                    var before = frames.Used;
                     his = await ben.Browser.GoAsync(list);
-                    return templates.Used > before;
+                    return frames.Used > before;
                 },
                 "Ben gets his own list from Ann's"
             );

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Web.Fragments;
+using Microsoft.AspNetCore.Http;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Web;
@@ -12,11 +13,28 @@ public sealed class FragmentTests
     [Theory]
     [InlineData("<a href=\"?before=7\">", true)]
     [InlineData("<a href=\"?before=7\" dir=\"auto\">", false)]
-    public void A_page_is_not_shared_if_its_markup_differs_from_an_own_text(string html, bool isShared)
+    public void A_page_is_not_shared_if_its_markup_differs_from_an_own_text(string html, bool isShared) =>
+        Assert.Equal(isShared, IsShared(html, new("key", [], ["before=7\">"]) { Private = ["before=7"] }));
+
+    [Fact]
+    public void A_frame_gets_the_values_of_each_page_and_encodes_their_texts()
     {
-        var template = new PageTemplate();
-        template.Add(Encoding.UTF8.GetBytes(html), new("key", ["before=7\">"], "reader") { Private = "before=7" });
-        Assert.Equal(isShared, template.IsAnonymous);
+        var (first, list) = (new DefaultHttpContext(), new GapList());
+        first.Features.Set(list);
+        var gaps = first.GapsOf(new Uri("http://first/"));
+        var (text, html) = (gaps.Text(2, (uri, i) => $"<{uri.Host[..i]}>"), gaps.Html((page, uri) => page.Html.Add($"<b>{uri.Port}</b>")));
+        var frame = new PageFrame(Encoding.UTF8.GetBytes($"ä{html}{text} Ann {text}"), list, ["Ann"]);
+        var second = new PageWriter(new DefaultHttpContext(), new("key", [new Uri("http://second:7/")], ["Ben"]));
+        frame.Fill(second);
+        Assert.Equal("ä<b>7</b>&lt;se&gt; Ben &lt;se&gt;", second.Html.Take());
+    }
+
+    [Fact]
+    public void A_gap_cannot_keep_the_data_of_its_first_reader()
+    {
+        var context = new DefaultHttpContext();
+        context.Features.Set(new GapList());
+        Assert.Throws<ArgumentException>(() => context.GapsOf("value").Text(_ => context.User));
     }
 
     /// <summary>The decompressor verifies the checksum and the length. Few different bytes compress well, and 256 not at all.</summary>
@@ -84,23 +102,26 @@ public sealed class FragmentTests
     [Theory]
     [InlineData("<b>Ann</b> has <i>7</i>, <b>Ann</b>", true)]
     [InlineData("<b>Ann</b> has <i>7</i> in /u/ann", false)]
-    public void A_page_is_shared_only_if_the_id_of_its_reader_is_not_in_it(string html, bool isShared)
+    public void A_page_is_shared_only_if_the_id_of_its_reader_is_not_in_it(string html, bool isShared) =>
+        Assert.Equal(isShared, IsShared(html, new("key", [], ["<i>7</i>", "<b>Ann</b>"]) { Private = ["ann"] }));
+
+    [Fact]
+    public void Only_equal_texts_share_their_compressed_part()
     {
-        var (templates, template) = (new PageTemplates(TimeProvider.System), new PageTemplate());
-        var shape = new PageShape("key", ["<i>7</i>", "<b>Ann</b>"], "ann");
-        template.Add(Encoding.UTF8.GetBytes(html), shape);
-        templates.Keep(shape, template);
-        Assert.Equal(isShared, templates.Find(shape with { Own = ["", ""], Reader = "ben" }) is not null);
+        var compressed = new CompressedFragments();
+        var part = compressed.Of("one"u8);
+        Assert.Same(part, compressed.Of("one"u8.ToArray()));
+        Assert.NotSame(part, compressed.Of("two"u8));
     }
 
     [Fact]
-    public async Task Only_the_same_fragments_in_the_same_order_share_their_compressed_part()
+    public void Only_the_same_fragments_in_the_same_order_share_their_compressed_part()
     {
         var compressed = new CompressedFragments();
         HtmlFragment a = new("a"),
             b = new("b");
-        var part = await compressed.OfAsync([a, b], default);
-        Assert.Same(part, await compressed.OfAsync([a, b], default));
+        var part = compressed.Of([a, b]);
+        Assert.Same(part, compressed.Of([a, b]));
         foreach (
             var other in (HtmlFragment[][])
                 [
@@ -109,6 +130,13 @@ public sealed class FragmentTests
                     [a, new("c")],
                 ]
         )
-            Assert.NotSame(part, await compressed.OfAsync(other, default));
+            Assert.NotSame(part, compressed.Of(other));
+    }
+
+    private static bool IsShared(string html, PageShape shape)
+    {
+        var frames = new PageFrames(TimeProvider.System);
+        frames.Keep(shape, new(Encoding.UTF8.GetBytes(html), new(), shape.Own));
+        return frames.Find(new("key", [], [])) is not null;
     }
 }

@@ -48,7 +48,7 @@ public sealed class Texts
     /// <summary>The same for one text, which each post needs several times.</summary>
     public MarkupString Markup(string key, string? value)
     {
-        var html = HtmlEncoder.Default.Encode(Isolated([value])[0] as string ?? "");
+        var html = HtmlEncoder.Default.Encode(IsRightToLeft(value) ? Isolate(value) : value ?? "");
         return new(string.Format(CultureInfo.InvariantCulture, Language.InUse.AsHtml(this[key]), html));
     }
 
@@ -75,7 +75,9 @@ public sealed class Texts
     /// put between the characters for an isolate.
     /// </summary>
     private static object?[] Isolated(object?[] values) =>
-        Array.Exists(values, IsRightToLeft) ? [.. values.Select(v => IsRightToLeft(v) ? $"\u2068{v}\u2069" : v)] : values;
+        Array.Exists(values, IsRightToLeft) ? [.. values.Select(v => IsRightToLeft(v) ? Isolate(v) : v)] : values;
+
+    private static string Isolate(object? value) => $"\u2068{value}\u2069";
 
     private static bool IsRightToLeft(object? value) => value is string text && TextDirection.CanBeRightToLeft(text);
 

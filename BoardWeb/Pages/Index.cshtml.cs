@@ -73,7 +73,7 @@ public sealed class IndexModel(
     }
 
     ValueTask<PageShape?> IShapedPage.ShapeAsync() =>
-        Me is null || FirstSteps is not null ? default : ListParts.ShapeAsync(this, (MayCreateChannels, IsNewHere, HasTermsToAccept));
+        FirstSteps is not null ? default : ListParts.ShapeAsync(this, (MayCreateChannels, IsNewHere, HasTermsToAccept));
 
     private async Task ReadOwnNoticesAsync(CancellationToken cancel)
     {

@@ -1,5 +1,4 @@
 using System.Text.Encodings.Web;
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Reading.Lists;
@@ -8,8 +7,8 @@ using Microsoft.AspNetCore.Html;
 
 namespace Connect.BoardWeb.Pages;
 
-/// <summary>What the pages with a list of topics show in it and around it. Members share all but the rows, the cursor and the numbers
-/// of unread posts.</summary>
+/// <summary>What the pages with a list of topics show in it and around it. Its frame has all but the rows, the cursor, the numbers
+/// of unread posts, and who is here.</summary>
 public static class ListParts
 {
     /// <summary>The subject of the number of topics with unread posts. All other subjects are channels.</summary>
@@ -17,44 +16,53 @@ public static class ListParts
 
     /// <summary>What a view writes for the number of unread posts of a subject.</summary>
     public static IHtmlContent Count(HttpContext context, BoardOverview overview, Guid subject) =>
-        JoinsFragmentsAttribute.InsertCount(context, subject, CountOf(overview, subject));
+        context.GapsOf(overview).Html(subject, (page, own, id) => page.AddOwn(CountOf(own, id)));
 
-    /// <summary>As <see cref="MemberParts.ShapeAsync"/>, and adds everything that <c>_TopicList.cshtml</c>, <c>_Tabs.cshtml</c>,
+    /// <summary>What a view writes for the rows of a list.</summary>
+    public static IHtmlContent Rows(HttpContext context, IReadOnlyList<TopicRow> rows) =>
+        context
+            .GapsOf(rows)
+            .Html(
+                (page, own) =>
+                {
+                    var html = page.Context.RequestServices.GetRequiredService<TopicRowHtml>();
+                    page.AddRows(html.RenderAll(own, keeps: !page.Context.Request.Query.ContainsKey("before")));
+                }
+            );
+
+    /// <summary>As <see cref="MemberParts.WithLayoutAsync"/>, and adds everything that <c>_TopicList.cshtml</c>, <c>_Tabs.cshtml</c>,
     /// <c>_Pages.cshtml</c> and <c>_Side.cshtml</c> read.</summary>
     /// <param name="own">As <see cref="PageShape.Own"/>; empty if the page has no such text.</param>
     public static async ValueTask<PageShape?> ShapeAsync(TopicListPage page, object key, string own = "")
     {
-        // Cursors change with each post, so few members ask for the same later page.
-        if (page.IsLaterPage)
-            return null;
         var (overview, rows) = (page.Overview, page.Topics);
         var cursor = page.Next is { } next ? $"before={next}\" class=\"older\">" : "";
         var services = page.HttpContext.RequestServices;
-        var avatars = services.GetRequiredService<Avatars>();
         object? tabs = null;
         foreach (var part in services.GetServices<PagePart>())
             if (part.Shape is { } shapeOf)
                 tabs = (tabs, shapeOf(services, page.User));
         var list = new ListKey(
             key,
+            page.Request.Path.Value,
             rows.Count == 0,
+            page.IsLaterPage,
             page.Next is null,
             new([.. overview.Channels]),
             new([.. overview.Popular.Select(topic => (topic.Id, topic.Title))]),
-            overview.Here,
-            new([.. overview.Here?.People.Select(person => avatars.AddressOf(person.Id) ?? "") ?? []]),
+            overview.Here?.IsEmpty,
             overview.Unread.Conversations,
             overview.Unread.HasNext,
             tabs
         );
-        return await services.GetRequiredService<MemberParts>().ShapeAsync(page, list, cursor, own) is { } shape
-            ? shape with
-            {
-                Private = page.Next is null ? null : $"before={page.Next}",
-                Rows = services.GetRequiredService<TopicRowHtml>().RenderAll(rows),
-                CountOf = subject => CountOf(overview, subject),
-            }
-            : null;
+        var here = overview.Here is { } people ? await services.GetRequiredService<HereHtml>().RenderAsync(people) : null;
+        PageShape shape = new(list, [overview, rows, here], [cursor, own])
+        {
+            Private = page.Next is null ? [] : [$"before={page.Next}"],
+            // Cursors change with each post, so few members ask for the same later page.
+            IsReadOften = !page.IsLaterPage,
+        };
+        return await services.GetRequiredService<MemberParts>().WithLayoutAsync(page, shape);
     }
 
     private static string CountOf(BoardOverview overview, Guid subject)
@@ -67,12 +75,13 @@ public static class ListParts
 
     private sealed record ListKey(
         object Page,
+        string? Path,
         bool IsEmpty,
+        bool IsLater,
         bool IsLast,
         SequenceKey<ChannelView> Channels,
         SequenceKey<(Guid Id, string Title)> Popular,
-        object? Here,
-        SequenceKey<string> Pictures,
+        bool? IsNobodyHere,
         int Conversations,
         bool HasNext,
         object? Tabs

@@ -41,39 +41,35 @@ public sealed class MemberParts(
     public async ValueTask<string> BellAsync(HttpContext context) =>
         _bell ??= BellOf(await notifications.OfAsync(context.User, context.RequestAborted) ?? 0);
 
-    /// <summary>Adds everything that <c>_Layout.cshtml</c> reads to the shape of a page. Null for guests, and banned or refused
-    /// people.</summary>
-    /// <param name="key">As <see cref="PageShape.Key"/>, for the page without the layout.</param>
-    /// <param name="own">As <see cref="PageShape.Own"/>, without the texts of this type, the form key and the antiforgery token.</param>
-    public async ValueTask<PageShape?> ShapeAsync(BoardPage page, object key, params string[] own)
+    /// <summary>Adds everything that <c>_Layout.cshtml</c> reads to the shape of a page. Null for banned or refused people.</summary>
+    /// <param name="shape">Of the page without the layout. The form key and the antiforgery token are added to its own texts.</param>
+    public async ValueTask<PageShape?> WithLayoutAsync(BoardPage page, PageShape shape)
     {
-        var (context, request, user) = (page.HttpContext, page.Request, page.User);
+        var (context, user) = (page.HttpContext, page.User);
+        if (user.Identity is not { IsAuthenticated: true })
+            return shape with { Key = KeyOf(page, shape.Key, PageHead.Of(context).Root) };
         if (Identity.AccountOf(user) is not { } account || Identity.IsExcluded(user))
             return null;
-        return new(
-            new LayoutKey(
-                key,
-                Language.Edition,
-                request.PathBase + request.Path + request.QueryString,
-                settings,
-                look.Of(context),
-                gate.WhyOnlyRead,
-                page.ViewData["Behind"] is true,
-                Viewer.Of(user).ModeratesAny,
-                Identity.MayModerate(user),
-                Identity.MayAdminister(user),
-                await waiting.OfAsync(user, context.RequestAborted)
-            ),
+        var member = (
+            Viewer.Of(user).ModeratesAny,
+            Identity.MayModerate(user),
+            Identity.MayAdminister(user),
+            await waiting.OfAsync(user, context.RequestAborted)
+        );
+        return shape with
+        {
+            Key = KeyOf(page, shape.Key, member),
+            Own =
             [
-                .. own,
+                .. shape.Own,
                 AvatarOf(context),
                 await BellAsync(context),
                 LinkOf(context),
                 page.FormKey!,
                 antiforgery.GetAndStoreTokens(context).RequestToken!,
             ],
-            account.ToString()
-        );
+            Private = [.. shape.Private, account.ToString()],
+        };
     }
 
     private static string BellOf(int count)
@@ -82,17 +78,18 @@ public sealed class MemberParts(
         return $"<span id=\"bell\" {look}>{number}<span class=\"sr\"> {HtmlEncoder.Default.Encode(T["NewNotifications"])}</span></span>";
     }
 
-    private sealed record LayoutKey(
-        object Page,
-        string Language,
-        string Address,
-        BoardSettings Settings,
-        ShownLook Look,
-        string? Notice,
-        bool IsBehind,
-        bool ModeratesAny,
-        bool MayModerate,
-        bool MayAdminister,
-        int? Waiting
-    );
+    /// <param name="reader">What the layout reads only for guests, or only for members.</param>
+    private LayoutKey? KeyOf(BoardPage page, object? key, object reader) =>
+        key is null
+            ? null
+            : new(
+                key,
+                reader,
+                Language.Edition,
+                settings,
+                look.Of(page.HttpContext),
+                (gate.WhyOnlyRead, page.ViewData["Behind"] is true, page.ViewData["Pending"] is true, page.ViewData["Confirmation"])
+            );
+
+    private sealed record LayoutKey(object Page, object Reader, string Language, BoardSettings Settings, ShownLook Look, object Notices);
 }

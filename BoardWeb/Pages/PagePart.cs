@@ -59,13 +59,18 @@ public enum PageSlot
     OwnData,
 }
 
-/// <summary>A partial view of a feature, registered as a service. Members share rendered topics and lists, so there it must read only
-/// its model, and in tabs only its <see cref="Shape"/>.</summary>
+/// <summary>A partial view of a feature, registered as a service. Topics and lists are written from shared frames. There, it
+/// must read only its <see cref="Shape"/> or <see cref="ShapeInTopic"/> outside its gaps.</summary>
 /// <param name="View">Its path, such as <c>/Features/Name/_Part.cshtml</c>.</param>
 public sealed record PagePart(PageSlot Slot, string View)
 {
     /// <summary>For <see cref="PageSlot.Tabs"/>: all that the view reads about a reader, as a value that compares by content.</summary>
     public Func<IServiceProvider, ClaimsPrincipal, object>? Shape { get; init; }
+
+    /// <summary>For the slots with a <see cref="Forum.TopicPage"/>: all that the view reads outside its gaps and the <see
+    /// cref="Forum.TopicFrame"/>. If it is null, the view may also read the topic, its channel and its own details, and the topic gets a
+    /// frame of its own.</summary>
+    public Func<Forum.TopicPage, ClaimsPrincipal, object?>? ShapeInTopic { get; init; }
 
     /// <summary>False for a model and a reader for which the view writes nothing. Even an empty view takes time.</summary>
     public Func<object?, ClaimsPrincipal, bool> Applies { get; init; } = (_, _) => true;

@@ -49,7 +49,13 @@ internal sealed class GuestPage
         Bytes = EntryBytes + (_linked is null ? 0 : _linked.Bytes + (LinkBytes * _linked.Posts.Count));
         if (IsKnownTo(context.Request))
             return;
-        if (wanted.AcceptsGzip && !html.IsEmpty)
+        if (wanted.AcceptsGzip && !html.IsEmpty && gaps.Count == 0)
+        {
+            var file = GzipPart.FileOf(html.Span, isQuick: !isRenewed);
+            _bodyOf = Always(file);
+            Bytes += file.Length;
+        }
+        else if (wanted.AcceptsGzip && !html.IsEmpty)
         {
             var compressed = parts.ConvertAll(part => GzipPart.Compress(part.Span, isQuick: !isRenewed));
             _bodyOf = Joining(compressed, gaps, text => GzipPart.Store(text), JoinGzip);

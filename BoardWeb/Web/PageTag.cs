@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.IO.Hashing;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
@@ -14,13 +15,11 @@ public static class PageTag
     /// <summary>A copy may be stored, but each use needs a request, so that the gate decides again.</summary>
     public const string Revalidated = "no-cache";
 
-    private const int HashBytes = 18;
-
     /// <summary>A weak tag. It leaves out what changes without a row: the ages that scripts update, and the start of the stream.</summary>
     /// <param name="parts">HTML in UTF-8. Texts of users cannot imitate the markup that is left out, because it begins with &lt;.</param>
     public static string Of(IEnumerable<ReadOnlyMemory<byte>> parts)
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA512); // faster than SHA-256 on older processors
+        var hash = new XxHash128();
         foreach (var part in parts)
         {
             var rest = part.Span;
@@ -32,7 +31,7 @@ public static class PageTag
             }
             AddWithoutAges(hash, rest);
         }
-        return $"W/\"{Base64Url.EncodeToString(hash.GetHashAndReset().AsSpan(0, HashBytes))}\"";
+        return $"W/\"{Base64Url.EncodeToString(hash.GetCurrentHash())}\"";
     }
 
     /// <summary>True if the client has a copy with this tag (RFC 9110, 13.1.2).</summary>
@@ -47,12 +46,12 @@ public static class PageTag
     /// <summary>A document with the hash of all its bytes as its tag, or 304. Only guests may store it.</summary>
     public static IResult Document(byte[] bytes, string contentType) => new TaggedDocument(bytes, contentType);
 
-    private static void AddWithoutAges(IncrementalHash hash, ReadOnlySpan<byte> html)
+    private static void AddWithoutAges(XxHash128 hash, ReadOnlySpan<byte> html)
     {
         while (!html.IsEmpty)
         {
             var text = Find(html, ">"u8, Find(html, "<time class=\"ago\""u8, 0));
-            hash.AppendData(html[..text]);
+            hash.Append(html[..text]);
             html = html[Find(html, "<"u8, text)..];
         }
     }

@@ -13,9 +13,7 @@ internal sealed class WantedPage
     public WantedPage(HttpRequest request)
     {
         var query = request.QueryString.Value ?? "";
-        AcceptsGzip =
-            StringWithQualityHeaderValue.TryParseList(request.Headers.AcceptEncoding, out var accepted)
-            && accepted.Any(encoding => encoding.Value == Gzip && encoding.Quality != 0);
+        AcceptsGzip = TakesGzip(request);
         Key = $"{Language.Edition}\n{AcceptsGzip}\n{request.Scheme}\n{request.Host.Value}\n{request.PathBase + request.Path}\n{query}";
         // Only as the board writes it, because pages repeat their address.
         if (query.Length > LinkQuery.Length && Guid.TryParse(query.AsSpan(LinkQuery.Length), out var post) && query == LinkQuery + post)
@@ -41,4 +39,12 @@ internal sealed class WantedPage
 
     /// <summary>As of <see cref="IGuestPageVersions"/>; null if the page is not kept.</summary>
     public required object? Version { get; init; }
+
+    /// <summary>The usual values need no parser.</summary>
+    public static bool TakesGzip(HttpRequest request) =>
+        request.Headers.AcceptEncoding.ToString() is Gzip or "gzip, deflate" or "gzip, deflate, br, zstd"
+        || (
+            StringWithQualityHeaderValue.TryParseList(request.Headers.AcceptEncoding, out var accepted)
+            && accepted.Any(encoding => encoding.Value == Gzip && encoding.Quality != 0)
+        );
 }

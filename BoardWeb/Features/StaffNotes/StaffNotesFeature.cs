@@ -13,6 +13,7 @@ internal sealed class StaffNotesFeature : Feature
             new PagePart(PageSlot.AboveThePosts, "/Features/StaffNotes/_NotesInTopic.cshtml")
             {
                 Applies = (_, user) => user.May(Right.WriteStaffNote),
+                ShapeInTopic = (page, user) => NoteWriter.WhyNot(page.Channel, user) is null,
             }
         );
         services.AddSingleton(

@@ -13,6 +13,9 @@ namespace Connect.BoardWeb.Features.Tags;
 /// <summary>The detail of a topic that has tags.</summary>
 public sealed record TagsOfTopic(SequenceKey<TagName> Names) : TopicDetail
 {
+    /// <summary>The tags among the details of a topic.</summary>
+    public static TagName[] Of(TopicView topic) => topic.Details.Items.OfType<TagsOfTopic>().FirstOrDefault()?.Names.Items ?? [];
+
     public override void AddTo(HtmlBuilder html)
     {
         foreach (var name in Names.Items)

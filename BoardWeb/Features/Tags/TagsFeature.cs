@@ -34,6 +34,7 @@ internal sealed class TagsFeature : Feature
             new PagePart(PageSlot.AboveThePosts, "/Features/Tags/_TagsOfTopic.cshtml")
             {
                 Applies = (page, _) => page is TopicPage { Topic.Details.Items.Length: > 0 },
+                ShapeInTopic = (page, _) => TagsOfTopic.Of(page.Topic).Length,
             }
         );
         services.AddSingleton(new PagePart(PageSlot.TopicSettings, "/Features/Tags/_TagSettings.cshtml"));

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Markdig.Extensions.Tables;
 using Markdig.Syntax;
@@ -121,7 +122,18 @@ public sealed record Excerpt(string Text, int Pictures)
         }
     }
 
-    private static string OneLine(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+    private static string OneLine(string text)
+    {
+        var (room, used) = (ArrayPool<char>.Shared.Rent(text.Length), 0);
+        foreach (var each in text.AsSpan().Trim())
+            if (!char.IsWhiteSpace(each))
+                room[used++] = each;
+            else if (room[used - 1] != ' ')
+                room[used++] = ' ';
+        var line = new string(room, 0, used);
+        ArrayPool<char>.Shared.Return(room);
+        return line;
+    }
 
     /// <summary>Joins all white space, and cuts long texts at a word.</summary>
     private static string Shorten(string text)

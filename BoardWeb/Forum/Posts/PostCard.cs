@@ -81,7 +81,8 @@ internal readonly record struct PostCard(PostView Post, string Text, string Belo
             html.Add($"<span class=\"badge staff\">{T["Role." + role]}</span>");
         foreach (var part in parts)
             part.AddBesideName(html, Post);
-        html.Add($"<a class=\"when\" rel=\"nofollow\" href=\"{Post.Address}\">{(MarkupString)Times.RecentHtml(Post.CreatedAt, now)}</a>");
+        html.Add($"<a class=\"when\" rel=\"nofollow\" href=\"/t/{Post.Topic}?at={Post.Id}#p-{Post.Id}\">");
+        html.Add($"{(MarkupString)Times.RecentHtml(Post.CreatedAt, now)}</a>");
         if (Post.RepliesTo is var (post, author))
             html.Add($"<a class=\"replies-to\" rel=\"nofollow\" href=\"/t/{Post.Topic}?at={post}#p-{post}\">↩ <bdi>{author}</bdi></a>");
         if (Post is { IsDeleted: false, State.EditedAt: not null })

@@ -9,6 +9,8 @@ public static partial class PostHeadings
     /// <param name="html">A rendered text (<see cref="MarkdownText"/>).</param>
     public static string BelowTitle(string html)
     {
+        if (!Start().IsMatch(html))
+            return html;
         var above = new Stack<char>();
         return Start()
             .Replace(html, tag =>

@@ -26,9 +26,6 @@ public sealed class PostHtml(
     /// <summary>16 MiB: about 50 full pages. Most of it is also in the other caches.</summary>
     private const int MaxPageBytes = 16 << 20;
 
-    /// <summary>Most posts have fewer characters of HTML.</summary>
-    private const int UsualLength = 4096;
-
     /// <summary>Posts show their age. So the posts of a page are compared again after this time.</summary>
     private static readonly TimeSpan MaxPageAge = TimeSpan.FromSeconds(5);
 
@@ -36,31 +33,55 @@ public sealed class PostHtml(
 
     private readonly Cache<(Guid Post, int? Number, string Language, int Own), Card> _known = new(MaxBytes)
     {
-        SizeOf = card => card.Post.Bytes + (sizeof(char) * card.Fragment.Html.Length),
+        SizeOf = card => card.Post.Bytes + card.Fragment.Bytes,
     };
 
     /// <summary>The fragments of the lists that <see cref="PostPages"/> gives to many readers.</summary>
     private readonly Cache<PageKey, Page> _pages = new(MaxPageBytes) { SizeOf = page => page.Bytes };
 
-    /// <summary>One post without its number.</summary>
-    /// <inheritdoc cref="RenderAllAsync"/>
-    public async ValueTask<string> RenderAsync(PostView post, ClaimsPrincipal? reader, string host, CancellationToken cancel) =>
-        (await RenderAllAsync([post], null, reader, host, cancel))[0].Html;
+    /// <summary>One post without its number. It is the same object as long as the post looks the same.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async ValueTask<string> RenderAsync(PostView post, ClaimsPrincipal? reader, string host, CancellationToken cancel)
+    {
+        PostView[] posts = [post];
+        return (await RenderAsync(posts, null, await DetailsAsync(posts, reader, host, cancel), cancel)).Cards[0].Html;
+    }
 
-    /// <summary>One fragment for each post. It is the same object as long as the post looks the same.</summary>
-    /// <param name="posts">Must not be changed afterwards.</param>
+    /// <summary>Reads all that the posts of a page show.</summary>
     /// <param name="positions">The numbers of the posts; null to show none.</param>
     /// <param name="reader">Whose own details are shown; null for none.</param>
     /// <param name="host">The host name of the request, for <see cref="TopicLinks"/>.</param>
     /// <param name="cancel">Checked before a post is rendered.</param>
-    /// <param name="keeps">As <see cref="PostPage.IsKept"/>.</param>
-    public async ValueTask<HtmlFragment[]> RenderAllAsync(
-        IReadOnlyList<PostView> posts,
+    public async ValueTask<PostCards> ReadAsync(
+        PostPage page,
         PostPositions? positions,
         ClaimsPrincipal? reader,
         string host,
-        CancellationToken cancel,
-        bool keeps = true
+        CancellationToken cancel
+    )
+    {
+        var (posts, details) = (page.Posts, await DetailsAsync(page.Posts, reader, host, cancel));
+        if (page.IsKept)
+            return new PostCards.Kept(await KeptAsync(posts, positions, details, cancel));
+        var (cards, own) = (new PostCard[posts.Count], details.ToLookup(d => d.Post, d => d.Detail));
+        var isPasserby = reader?.Identity is not { IsAuthenticated: true };
+        for (var i = 0; i < cards.Length; i++)
+        {
+            var post = With(posts[i], own);
+            cards[i] = (await CardAsync(post, positions?.NumberOf(post.Id), avatars.AddressOf(post.AuthorId), isPasserby, cancel)).Card;
+        }
+        return new PostCards.Direct(cards, _parts, time.GetUtcNow());
+    }
+
+    private static PostView With(PostView post, ILookup<Guid, object> own) =>
+        own.Count > 0 && own.Contains(post.Id) ? post with { Details = [.. post.Details, .. own[post.Id]] } : post;
+
+    /// <summary>What depends on the reader or the time.</summary>
+    private async ValueTask<List<(Guid Post, object Detail)>> DetailsAsync(
+        IReadOnlyList<PostView> posts,
+        ClaimsPrincipal? reader,
+        string host,
+        CancellationToken cancel
     )
     {
         var details = new List<(Guid Post, object Detail)>();
@@ -69,22 +90,32 @@ public sealed class PostHtml(
         if (posts.Any(post => post.MayLinkTopics))
             foreach (var (linking, link) in await links.ReadAsync(posts, reader is null ? Viewer.Guest : Viewer.Of(reader), host, cancel))
                 details.Add((linking, link));
-        if (reader is not null && Identity.AccountOf(reader) is { } me)
-        {
-            foreach (var part in _parts)
-                details.AddRange(await part.ReadOwnAsync(me, posts.Select(p => p.Id), cancel));
-            if (await ignoring.OfAsync(me, cancel) is { IsEmpty: false } ignored)
-                details.AddRange(posts.Where(p => ignored.Contains(p.AuthorId)).Select(p => (p.Id, (object)new IgnoredPost())));
-        }
-        var isPasserby = !keeps && reader?.Identity is not { IsAuthenticated: true };
-        if (posts.Count < 2 || !keeps)
-            return (await RenderAsync(posts, positions, details, keeps, isPasserby, cancel)).Cards;
+        if (reader is null || Identity.AccountOf(reader) is not { } me)
+            return details;
+        var ids = posts.Select(p => p.Id);
+        foreach (var part in _parts)
+            details.AddRange(await part.ReadOwnAsync(me, ids, cancel));
+        if (await ignoring.OfAsync(me, cancel) is { IsEmpty: false } ignored)
+            details.AddRange(posts.Where(p => ignored.Contains(p.AuthorId)).Select(p => (p.Id, (object)new IgnoredPost())));
+        return details;
+    }
+
+    /// <summary>One fragment for each post.</summary>
+    private async ValueTask<HtmlFragment[]> KeptAsync(
+        IReadOnlyList<PostView> posts,
+        PostPositions? positions,
+        List<(Guid Post, object Detail)> details,
+        CancellationToken cancel
+    )
+    {
+        if (posts.Count < 2)
+            return (await RenderAsync(posts, positions, details, cancel)).Cards;
         var (first, last) = (positions?.NumberOf(posts[0].Id), positions?.NumberOf(posts[^1].Id));
         var (key, pictures) = (new PageKey(posts, first, last, Language.Edition, new([.. details])), avatars.Version);
         if (_pages.TryGet(key, out var page) && page.Avatars == pictures && time.GetElapsedTime(page.At) < MaxPageAge)
             return page.Cards;
-        var (cards, areFinal) = await RenderAsync(posts, positions, details, keeps, isPasserby, cancel);
-        var bytes = posts.Sum(post => post.Bytes) + cards.Sum(card => sizeof(char) * card.Html.Length);
+        var (cards, areFinal) = await RenderAsync(posts, positions, details, cancel);
+        var bytes = posts.Sum(post => post.Bytes) + cards.Sum(card => card.Bytes);
         if (areFinal)
             _pages.Put(key, new(cards, pictures, time.GetTimestamp(), bytes));
         return cards;
@@ -95,8 +126,6 @@ public sealed class PostHtml(
         IReadOnlyList<PostView> posts,
         PostPositions? positions,
         List<(Guid Post, object Detail)> details,
-        bool keeps,
-        bool isPasserby,
         CancellationToken cancel
     )
     {
@@ -105,32 +134,43 @@ public sealed class PostHtml(
         HtmlBuilder? html = null;
         for (var i = 0; i < cards.Length; i++)
         {
-            // A hash is enough, because the details are compared below.
-            var (post, hash) = (posts[i], 0);
-            if (own.Count > 0 && own.Contains(post.Id))
-                (post, hash) = (post with { Details = [.. post.Details, .. own[post.Id]] }, own[post.Id].Aggregate(0, HashCode.Combine));
+            var post = With(posts[i], own);
             var (number, avatar, age) = (
                 positions?.NumberOf(post.Id),
                 avatars.AddressOf(post.AuthorId),
                 Times.ShownAge(post.CreatedAt, now)
             );
-            var key = (post.Id, number, language, hash);
+            // A hash is enough, because the details are compared below.
+            var key = (post.Id, number, language, own.Count == 0 ? 0 : own[post.Id].Aggregate(0, HashCode.Combine));
             if (!_known.TryGet(key, out var card) || (card.Avatar, card.Age) != (avatar, age) || !card.Shows(post))
             {
-                cancel.ThrowIfCancellationRequested();
-                var plain = PostHeadings.BelowTitle(PostWords.Translate(post.Html));
-                if (post.MayLinkTopics)
-                    plain = TopicLinks.Apply(plain, post.Details.OfType<TitledLink>());
-                var colored = await (isPasserby ? colors.AddForPasserbyAsync(plain, cancel) : colors.AddToAsync(plain, cancel));
-                new PostCard(post, colored ?? plain, await BelowAsync(post), number, avatar).AddTo(html ??= new(UsualLength), _parts, now);
-                card = new(post, avatar, age, new(html.Take()));
-                if (colored is not null && keeps)
+                var (made, isFinal) = await CardAsync(post, number, avatar, isPasserby: false, cancel);
+                made.AddTo(html ??= new(), _parts, now);
+                card = new(post, avatar, age, html.TakeFragment());
+                if (isFinal)
                     _known.Put(key, card);
-                areFinal &= colored is not null;
+                areFinal &= isFinal;
             }
             cards[i] = card.Fragment;
         }
         return (cards, areFinal);
+    }
+
+    /// <returns>Also false if some code has not got its colors yet.</returns>
+    private async ValueTask<(PostCard Card, bool IsFinal)> CardAsync(
+        PostView post,
+        int? number,
+        string? avatar,
+        bool isPasserby,
+        CancellationToken cancel
+    )
+    {
+        cancel.ThrowIfCancellationRequested();
+        var plain = PostHeadings.BelowTitle(PostWords.Translate(post.Html));
+        if (post.MayLinkTopics)
+            plain = TopicLinks.Apply(plain, post.Details.OfType<TitledLink>());
+        var colored = await (isPasserby ? colors.AddForPasserbyAsync(plain, cancel) : colors.AddToAsync(plain, cancel));
+        return (new(post, colored ?? plain, await BelowAsync(post), number, avatar), colored is not null);
     }
 
     private async ValueTask<string> BelowAsync(PostView post)

@@ -23,18 +23,19 @@ public static class TopicAddress
     /// <summary>The letters and digits of a title in lower case, with hyphens between the words; may be empty.</summary>
     public static string WordsOf(string title)
     {
-        var words = new StringBuilder(MaxWords + 2);
-        Span<char> letter = stackalloc char[2];
+        Span<char> words = stackalloc char[MaxWords + 2];
+        var used = 0;
         foreach (var rune in title.EnumerateRunes())
         {
-            if (Rune.IsLetterOrDigit(rune) || (rune.IsBmp && words.Length > 0 && words[^1] != '-' && Scripts.IsMark((char)rune.Value)))
-                words.Append(letter[..Rune.ToLowerInvariant(rune).EncodeToUtf16(letter)]);
-            else if (words.Length > 0 && words[^1] != '-' && rune.Value is not ('\'' or '’'))
-                words.Append('-');
-            if (words.Length > MaxWords)
+            var isInWord = used > 0 && words[used - 1] != '-';
+            if (Rune.IsLetterOrDigit(rune) || (rune.IsBmp && isInWord && Scripts.IsMark((char)rune.Value)))
+                used += Rune.ToLowerInvariant(rune).EncodeToUtf16(words[used..]);
+            else if (isInWord && rune.Value is not ('\'' or '’'))
+                words[used++] = '-';
+            if (used > MaxWords)
                 break;
         }
-        var text = words.ToString().TrimEnd('-');
+        var text = words[..used].TrimEnd('-').ToString();
         if (text.Length > MaxWords)
         {
             var end = text.LastIndexOf('-', MaxWords);

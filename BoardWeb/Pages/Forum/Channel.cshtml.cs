@@ -63,16 +63,15 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
 
     async ValueTask<PageShape?> IShapedPage.ShapeAsync()
     {
-        if (Me is not { } me)
-            return null;
         var viewer = Viewer.Of(User);
-        var levels = await HttpContext.RequestServices.GetRequiredService<ChannelLevels>().OfAsync(me, HttpContext.RequestAborted);
+        var levels = await HttpContext.RequestServices.GetRequiredService<ChannelLevels>().OfAsync(Me, HttpContext.RequestAborted);
         var key = (
             Channel,
             new SequenceKey<ChannelView>([.. Channel.SubchannelsOf(viewer)]),
             Channel.Openers.Includes(viewer),
             Closed,
-            User.WhyBarred(Right.Follow) is null ? levels.LevelOf(Channel.Id) : null,
+            IsByCreation,
+            Me is not null && User.WhyBarred(Right.Follow) is null ? levels.LevelOf(Channel.Id) : null,
             ReadUpTo is null
         );
         return await ListParts.ShapeAsync(this, key, ReadUpTo is { } upTo ? $"name=\"UpTo\" value=\"{upTo}\">" : "");

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
@@ -40,7 +39,7 @@ public sealed class TopicModel(
     [BindProperty]
     public Guid? InReplyTo { get; set; }
 
-    public Composer Composer => ComposerFor(FormPlace.OfReply(Shown.Topic.Id), "body", T["YourReply"], 5);
+    public Composer Composer => field ??= ComposerFor(FormPlace.OfReply(Shown.Topic.Id), "body", T["YourReply"], 5);
 
     /// <summary>The topic that had the posts before a moderator moved them to this new one; null if there is none.</summary>
     public TopicView? SplitFrom { get; private set; }
@@ -66,6 +65,44 @@ public sealed class TopicModel(
     /// <summary>Tells the script of the page where live updates continue.</summary>
     public string SeenAttribute =>
         field ??= Shown.Posts.HasLater ? "" : $"data-after=\"{positions.TextOfPage(Shown.Seen, LastShown, _began)}\"";
+
+    public TopicFrame Frame => field ??= new(this);
+
+    public PostCards Cards { get; private set; } = null!;
+
+    /// <summary>As <see cref="TopicData.FindAnswerAsync"/>; null for members.</summary>
+    public PostView? Answer { get; private set; }
+
+    /// <summary>The address of the topic with its title.</summary>
+    public string Address => field ??= Shown.Topic.Address;
+
+    /// <summary>The address without the title.</summary>
+    public string ShortAddress => field ??= $"/t/{Shown.Topic.Id}";
+
+    public string Canonical => field ??= TopicHead.CanonicalOf(Shown, PageStart);
+
+    /// <summary>Only for a page with <see cref="TopicPage.Positions"/>.</summary>
+    public IReadOnlyList<TimelineMark> Marks => field ??= Timeline.Of(Shown.Positions!);
+
+    /// <summary>The number of the first post of such a page.</summary>
+    public int FirstNumber => Shown.Positions!.NumberFrom(Shown.Posts.Posts[0].Id);
+
+    /// <summary>That number and the number of all posts, as HTML.</summary>
+    public string PositionHtml => field ??= T.Markup("PositionIn", FirstNumber, Shown.Positions!.Count).Value;
+
+    /// <summary>The number of posts on the page before the first unread one.</summary>
+    public int ReadCount => Shown.Unread is { First: var first } ? Shown.Posts.Posts.TakeWhile(p => p.Id != first).Count() : 0;
+
+    /// <summary>The text above the unread posts; null if there are none.</summary>
+    public string? UnreadText =>
+        Shown.Unread?.Count switch
+        {
+            null => null,
+            < Unread.MaxCounted and int count => T.Count("NewPosts", count),
+            int count => T["NewPostsOrMore", count],
+        };
+
+    public DateTimeOffset Now => time.GetUtcNow();
 
     /// <summary>Topics that are not kept have no new posts, so all of them can share a position.</summary>
     private Guid LastShown => Shown.Posts is { IsKept: true, Posts: [.., var last] } ? last.Id : Guid.Empty;
@@ -186,42 +223,16 @@ public sealed class TopicModel(
             ? Written("/messages", await participants.LeaveAsync(topic, User, cancel))
             : NotFound();
 
-    /// <summary>Private conversations, topics with more than posts, and forms with a text are not shared.</summary>
-    async ValueTask<PageShape?> IShapedPage.ShapeAsync()
+    ValueTask<PageShape?> IShapedPage.ShapeAsync()
     {
-        if (
-            Me is null
-            || !Shown.Posts.IsKept
-            || Shown.Topic.IsConversation
-            || Shown.Topic.Kind is not null
-            || Body is not null
-            || InReplyTo is not null
-            || HasMoreReaders
-        )
-            return null;
-        var (services, posts) = (HttpContext.RequestServices, Shown.Posts);
-        var cards = await services
-            .GetRequiredService<PostHtml>()
-            .RenderAllAsync(posts.Posts, Shown.Positions, User, Request.Host.Host, HttpContext.RequestAborted);
-        var key = (
-            // The cards stand for the posts and their numbers.
-            Shown with
-            {
-                Posts = posts with { Posts = [] },
-                Positions = null,
-                Seen = Watermarks.None,
-            },
-            Shown.Positions?.Count,
-            new SequenceKey<long>(Array.ConvertAll(cards, card => card.Number)),
-            new SequenceKey<TopicView>([.. More]),
-            SplitFrom,
-            ReadWithoutScripts,
-            PlaceOfUnread,
-            Composer,
-            TopicEditing.MayRename(Shown.Topic, Shown.Channel, User),
-            TopicEditing.MayChange(Shown.Topic, User)
-        );
-        return await services.GetRequiredService<MemberParts>().ShapeAsync(this, key, SeenAttribute, Keeper?.OwnHtml(HttpContext) ?? "");
+        var (key, isOfTopic) = Frame.KeyOf(this);
+        var owner = Me is null ? null : Keeper?.OwnHtml(HttpContext);
+        PageShape shape = new(key, [this, Shown, Shown.Channel, Composer], [owner ?? ""])
+        {
+            Private = isOfTopic ? [] : [$"{Shown.Topic.Id}"],
+            IsReadOften = Shown.Posts.IsKept,
+        };
+        return HttpContext.RequestServices.GetRequiredService<MemberParts>().WithLayoutAsync(this, shape);
     }
 
     private void MarkRead(Guid topic, Guid post)
@@ -244,6 +255,10 @@ public sealed class TopicModel(
     {
         Shown = await pages.ReadAsync(topic, from, key, InReplyTo, User, cancel);
         InReplyTo = Shown.Answered?.Id;
+        var html = HttpContext.RequestServices.GetRequiredService<PostHtml>();
+        Cards = await html.ReadAsync(Shown.Posts, Shown.Positions, User, Request.Host.Host, cancel);
+        if (!User.Identity!.IsAuthenticated)
+            Answer = await TopicData.FindAnswerAsync(HttpContext, Shown);
         // The latest topics would change the tag of each old page with each post in the channel.
         Guid? before = Me is null && !Times.IsRecent(topic.LastActivity, time.GetUtcNow()) ? topic.LastPost : null;
         if (Shown.Channel is { } channel)

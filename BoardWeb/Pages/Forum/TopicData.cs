@@ -1,11 +1,12 @@
 using System.Buffers;
-using System.Text;
+using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Unicode;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
+using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
@@ -15,9 +16,6 @@ namespace Connect.BoardWeb.Pages.Forum;
 /// </summary>
 public sealed class TopicData(Utf8JsonWriter json, TopicPage page, string root)
 {
-    /// <summary>The usual size of the data of a post without its text.</summary>
-    private const int PostBytes = 512;
-
     /// <summary>The encoder escapes &lt; and &amp;, so no text can end the script element. Browsers do not run it.</summary>
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.Create(UnicodeRanges.All) };
 
@@ -32,25 +30,23 @@ public sealed class TopicData(Utf8JsonWriter json, TopicPage page, string root)
         );
 
     /// <param name="page">As a guest gets it.</param>
-    public static async ValueTask<string> JsonAsync(HttpContext context, TopicPage page)
+    /// <param name="answer">As <see cref="FindAnswerAsync"/>.</param>
+    public static void AddTo(PageWriter html, TopicPage page, PostView? answer)
     {
-        var answer = await FindAnswerAsync(context, page);
-        var buffer = new ArrayBufferWriter<byte>(PostBytes + page.Posts.Posts.Sum(post => PostBytes + post.Body.Length));
-        using (var json = new Utf8JsonWriter(buffer, Options))
-            new TopicData(json, page, PageHead.Of(context).Root).Write(answer);
-        return Encoding.UTF8.GetString(buffer.WrittenSpan);
+        using var json = new Utf8JsonWriter(html.Html, Options);
+        new TopicData(json, page, PageHead.Of(html.Context).Root).Write(answer);
     }
 
-    private static bool IsShown(PostView? post) => post is { IsDeleted: false, IsHeld: false };
-
     /// <summary>The first page shows it below the question, also if its place is on another page.</summary>
-    private static async ValueTask<PostView?> FindAnswerAsync(HttpContext context, TopicPage page)
+    public static async ValueTask<PostView?> FindAnswerAsync(HttpContext context, TopicPage page)
     {
         if (page.Posts.HasEarlier || page.Topic.Details.Items.Max(detail => detail.AcceptedAnswer) is not { } id)
             return null;
         return page.Posts.Posts.FirstOrDefault(post => post.Id == id)
             ?? await context.RequestServices.GetRequiredService<PostReader>().FindAsync(id, Viewer.Guest, context.RequestAborted);
     }
+
+    private static bool IsShown(PostView? post) => post is { IsDeleted: false, IsHeld: false };
 
     private void Write(PostView? answer)
     {
@@ -124,7 +120,7 @@ public sealed class TopicData(Utf8JsonWriter json, TopicPage page, string root)
     {
         json.WriteStartObject();
         json.WriteString("@type"u8, type);
-        json.WriteString("url"u8, root + post.Address);
+        WriteUrl($"{root}{post.Address}");
         WritePost(post);
         if (comments.Length > 0)
             WriteComments(comments);
@@ -138,9 +134,12 @@ public sealed class TopicData(Utf8JsonWriter json, TopicPage page, string root)
             WritePerson("editor"u8, edit.By, edit.ById);
         if (post.State.EditedAt is { } edited)
             json.WriteString("dateModified"u8, Times.Iso(edited));
-        var (text, pictures) = PostContent.Of(post.HtmlWithoutSpoilers);
+        var (html, pictures) = (post.HtmlWithoutSpoilers, new List<string>());
+        var room = ArrayPool<char>.Shared.Rent(html.Length);
+        var text = PostContent.TextOf(html, room, pictures);
         // An answer needs a text, also if it is only a picture.
-        json.WriteString("text"u8, text.Length > 0 ? text : Spoilers.Remove(post.ShownBody));
+        json.WriteString("text"u8, text.Length > 0 ? text : Spoilers.Remove(post.ShownBody).AsSpan());
+        ArrayPool<char>.Shared.Return(room);
         if (pictures.Count == 0)
             return;
         json.WriteStartArray("image"u8);
@@ -160,7 +159,14 @@ public sealed class TopicData(Utf8JsonWriter json, TopicPage page, string root)
         json.WriteStartObject(role);
         json.WriteString("@type"u8, "Person"u8);
         json.WriteString("name"u8, name);
-        json.WriteString("url"u8, $"{root}/u/{account}");
+        WriteUrl($"{root}/u/{account}");
         json.WriteEndObject();
+    }
+
+    /// <summary>It needs no string, of which a page would have two for each post.</summary>
+    private void WriteUrl(ref DefaultInterpolatedStringHandler address)
+    {
+        json.WriteString("url"u8, address.Text);
+        address.Clear();
     }
 }

@@ -20,15 +20,14 @@ public static class TopicHead
         return earlier == 0 ? page.Topic.Address : $"{page.Topic.Address}?after={positions[earlier + 1]}";
     }
 
-    /// <summary>Null for members. Links to the posts of the last page all lead to it, so it sets <see cref="LinkedPosts"/>.</summary>
+    /// <summary>For guests. Links to the posts of the last page all lead to it, so it sets <see cref="LinkedPosts"/>.</summary>
     /// <param name="linked">The post to which the address leads.</param>
-    public static LinkPreview? PreviewOf(HttpContext context, TopicPage page, Guid? linked)
+    public static string HtmlOf(HttpContext context, TopicPage page, Guid? linked, string canonical)
     {
-        if (context.User.Identity is { IsAuthenticated: true })
-            return null;
+        var head = PageHead.Of(context);
         if (linked is not null && !page.Posts.HasLater)
-            context.Features.Set(LinksTo(page, PageHead.Of(context), context.Request.Path));
-        return PreviewOf(page, linked);
+            context.Features.Set(LinksTo(page, head, context.Request.Path));
+        return head.HtmlOf(PreviewOf(page, linked), canonical);
     }
 
     private static LinkPreview PreviewOf(TopicPage page, Guid? linked) =>

@@ -20,7 +20,7 @@ public sealed class TopicRowHtml(Avatars avatars, TimeProvider time)
 
     private readonly Cache<(Guid Topic, UnreadPosts? Unread, Guid? Next, string Language), Rendered> _known = new(MaxBytes)
     {
-        SizeOf = row => EntryBytes + (sizeof(char) * row.Fragment.Html.Length),
+        SizeOf = row => EntryBytes + row.Fragment.Bytes,
     };
 
     public string Render(TopicRow row) => RenderAll([row])[0].Html;
@@ -38,7 +38,7 @@ public sealed class TopicRowHtml(Avatars avatars, TimeProvider time)
             if (!_known.TryGet(key, out var known) || known.Age != age || known.Row != row || !AreCurrent(known.Avatars))
             {
                 var pictures = PicturesOf(row);
-                known = new(row, pictures, age, new((html ??= new()).AddRow(row, avatars, now).Take()));
+                known = new(row, pictures, age, (html ??= new()).AddRow(row, avatars, now).TakeFragment());
                 if (keeps)
                     _known.Put(key, known);
             }

@@ -1,12 +1,12 @@
-using System.Text;
+using System.IO.Hashing;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 
 namespace Connect.BoardWeb.Web.Fragments;
 
 /// <summary>
-/// Compresses a sequence of fragments once for all pages that contain it. The key is the fragments themselves. So a page only gets the text
-/// that it has passed, and nothing has to be removed when a post or a permission changes.
+/// Compresses the parts of pages once for all pages that contain them. The key is the content itself. So a page only gets the text that it
+/// has passed, and nothing has to be removed when a post or a permission changes.
 /// </summary>
 public sealed class CompressedFragments
 {
@@ -20,11 +20,37 @@ public sealed class CompressedFragments
     private const int MaxRowBytes = 8 << 20,
         RowBytes = 200;
 
+    /// <summary>12 MiB: the texts around the posts of about 800 pages.</summary>
+    private const int MaxTextBytes = 12 << 20;
+
+    /// <summary>A shorter text gets hardly smaller.</summary>
+    private const int MinCompressedBytes = 200;
+
+    private readonly Cache<ulong, (byte[] Text, GzipPart Part)> _texts = new(MaxTextBytes)
+    {
+        SizeOf = known => RowBytes + known.Text.Length + known.Part.Bytes,
+    };
+
     private readonly Cache<SequenceKey<long>, GzipPart> _known = new(MaxBytes) { SizeOf = part => EntryBytes + part.Bytes };
     private readonly Cache<(long Earlier, long Row), GzipPart> _rows = new(MaxRowBytes) { SizeOf = part => RowBytes + part.Bytes };
 
-    public ValueTask<GzipPart> OfAsync(HtmlFragment[] fragments, CancellationToken cancel) =>
-        _known.GetAsync(new(Array.ConvertAll(fragments, f => f.Number)), () => Task.FromResult(Compress(fragments)), cancel);
+    public GzipPart Of(HtmlFragment[] fragments)
+    {
+        var key = new SequenceKey<long>(Array.ConvertAll(fragments, fragment => fragment.Number));
+        if (!_known.TryGet(key, out var part))
+            _known.Put(key, part = Compress(fragments));
+        return part;
+    }
+
+    public GzipPart Of(ReadOnlySpan<byte> text)
+    {
+        var key = XxHash3.HashToUInt64(text);
+        if (_texts.TryGet(key, out var known) && text.SequenceEqual(known.Text))
+            return known.Part;
+        var part = text.Length < MinCompressedBytes ? GzipPart.Store(text) : GzipPart.Compress(text);
+        _texts.Put(key, (text.ToArray(), part));
+        return part;
+    }
 
     /// <summary>Adds a part for each row. Few readers have the same list, but many have the same two rows after each other. So each row
     /// refers only to the one before it, which has most of its markup.</summary>
@@ -35,10 +61,7 @@ public sealed class CompressedFragments
         {
             var key = (earlier?.Number ?? 0, row.Number);
             if (!_rows.TryGet(key, out var part))
-                _rows.Put(
-                    key,
-                    part = GzipPart.CompressAfter(Encoding.UTF8.GetBytes(earlier?.Html ?? ""), Encoding.UTF8.GetBytes(row.Html))
-                );
+                _rows.Put(key, part = GzipPart.CompressAfter(earlier is null ? [] : earlier.Utf8, row.Utf8));
             parts.Add(part);
             earlier = row;
         }
@@ -46,8 +69,10 @@ public sealed class CompressedFragments
 
     private static GzipPart Compress(HtmlFragment[] fragments)
     {
-        using var text = new PageBuffer();
-        text.Write(fragments);
-        return GzipPart.Compress(text.Written.Span);
+        var text = new HtmlBuilder(fragments.Sum(fragment => fragment.Utf8.Length));
+        text.AddAll(fragments);
+        var part = GzipPart.Compress(text.Written.Span);
+        text.Clear();
+        return part;
     }
 }

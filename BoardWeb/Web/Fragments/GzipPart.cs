@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
+using System.IO.Hashing;
 
 namespace Connect.BoardWeb.Web.Fragments;
 
@@ -24,8 +25,6 @@ public sealed class GzipPart
 
     /// <summary>For a page that is probably sent once. Level 1 would make it a third larger.</summary>
     internal static readonly ZLibCompressionOptions Quick = new() { CompressionLevel = 2 };
-
-    private static readonly uint[] ByteChecksums = [.. Enumerable.Range(0, 256).Select(each => Multiply((uint)each, OneByte))];
 
     /// <summary>The factors of the short texts that each page stores.</summary>
     private static readonly uint[] ShortFactors = [.. Enumerable.Range(0, 512).Select(FactorOf)];
@@ -57,7 +56,7 @@ public sealed class GzipPart
     public static GzipPart Store(ReadOnlySpan<byte> text)
     {
         var length = checked((ushort)text.Length);
-        return new([0, (byte)length, (byte)(length >> 8), (byte)~length, (byte)(~length >> 8), .. text], ChecksumOf(text), length);
+        return new([0, (byte)length, (byte)(length >> 8), (byte)~length, (byte)(~length >> 8), .. text], Crc32.HashToUInt32(text), length);
     }
 
     public static GzipPart Compress(ReadOnlySpan<byte> text, bool isQuick = false) => CompressAfter([], text, isQuick);
@@ -76,7 +75,7 @@ public sealed class GzipPart
             end = Write(gzip, text);
         }
         var bytes = file.Written.Span;
-        var checksum = earlier.IsEmpty ? BinaryPrimitives.ReadUInt32LittleEndian(bytes[^TrailerBytes..]) : ChecksumOf(text);
+        var checksum = earlier.IsEmpty ? BinaryPrimitives.ReadUInt32LittleEndian(bytes[^TrailerBytes..]) : Crc32.HashToUInt32(text);
         return new(bytes[start..end].ToArray(), checksum, text.Length);
 
         int Write(GZipStream gzip, ReadOnlySpan<byte> some)
@@ -85,6 +84,15 @@ public sealed class GzipPart
             gzip.Flush(); // ends the block at a byte boundary
             return (int)file.Length;
         }
+    }
+
+    /// <summary>The file of one text.</summary>
+    public static byte[] FileOf(ReadOnlySpan<byte> text, bool isQuick)
+    {
+        using var file = new PageBuffer();
+        using (var gzip = new GZipStream(file, isQuick ? Quick : Small, leaveOpen: true))
+            gzip.Write(text);
+        return file.Written.ToArray();
     }
 
     /// <summary>The size of the file that consists of these parts, in bytes.</summary>
@@ -104,14 +112,6 @@ public sealed class GzipPart
         LastBlock.CopyTo(file[at..]);
         BinaryPrimitives.WriteUInt32LittleEndian(file[^TrailerBytes..], checksum);
         BinaryPrimitives.WriteInt32LittleEndian(file[^sizeof(int)..], length);
-    }
-
-    private static uint ChecksumOf(ReadOnlySpan<byte> text)
-    {
-        var checksum = uint.MaxValue;
-        foreach (var each in text)
-            checksum = (checksum >> 8) ^ ByteChecksums[(byte)(checksum ^ each)];
-        return ~checksum;
     }
 
     /// <summary>A CRC is linear: crc(A B) = crc(A) · x^(8 · bytes of B) + crc(B), modulo its polynomial. This is the factor.</summary>

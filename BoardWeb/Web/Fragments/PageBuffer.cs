@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 
 namespace Connect.BoardWeb.Web.Fragments;
 
@@ -26,12 +25,6 @@ internal sealed class PageBuffer : Stream
     {
         get => _length;
         set => throw new NotSupportedException();
-    }
-
-    public void Write(HtmlFragment[] fragments)
-    {
-        foreach (var fragment in fragments)
-            _length += Encoding.UTF8.GetBytes(fragment.Html, RoomFor(Encoding.UTF8.GetMaxByteCount(fragment.Html.Length)));
     }
 
     public override void Write(ReadOnlySpan<byte> buffer)
