@@ -11,6 +11,7 @@ using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.BoardWeb.Web.Fragments;
+using Connect.Node.Database;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Pages;
@@ -102,6 +103,8 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
         await ann.GoAsync("/c/general/new");
         await ann.SendAsync("main form", ("Title", "By Ann"), ("Body", "Hers"));
         address = ann.Path.Split('?')[0];
+        // Otherwise Ben's first request would change what is unread.
+        await ring.A.Service<ReadMarks>().MarkAsync(benId, Guid.Parse(address.Split('/')[2]), ring.A.Service<Uuid7>().Next(), default);
         await AssertOwnAsync();
 
         async Task AssertOwnAsync()
