@@ -17,16 +17,16 @@ public sealed class RequestBudgetTests
     /// <summary>Statements are round trips to the database server, and must be exact. Both figures include a request's writes.</summary>
     private static readonly Budget[] Budgets =
     [
-        new("front page, guest", Statements: 0, Kilobytes: 9, visits => visits.FrontPageAsync(visits.Guest)),
-        new("front page, member", Statements: 0, Kilobytes: 55, visits => visits.FrontPageAsync(visits.Member)),
-        new("cached topic, guest", Statements: 0, Kilobytes: 9, visits => visits.CachedTopicAsync(visits.Guest)),
-        new("cached topic, member", Statements: 0, Kilobytes: 42, visits => visits.CachedTopicAsync(visits.Member)),
-        new("uncached topic, guest", Statements: 1, Kilobytes: 495, visits => visits.UncachedTopicAsync(visits.Guest)),
-        new("uncached topic, member", Statements: 1, Kilobytes: 428, visits => visits.UncachedTopicAsync(visits.Member)),
-        new("read mark", Statements: 2, Kilobytes: 50, visits => visits.ReadMarkAsync()),
-        new("opening a stream", Statements: 1, Kilobytes: 39, visits => visits.StreamAsync()),
-        new("reply, with the next page", Statements: 15, Kilobytes: 840, visits => visits.ReplyAsync()),
-        new("idle second", Statements: 5, Kilobytes: 224, visits => visits.IdleSecondAsync()),
+        new("front page, guest", Statements: 0, Kilobytes: 8, visits => visits.FrontPageAsync(visits.Guest)),
+        new("front page, member", Statements: 0, Kilobytes: 53, visits => visits.FrontPageAsync(visits.Member)),
+        new("cached topic, guest", Statements: 0, Kilobytes: 8, visits => visits.CachedTopicAsync(visits.Guest)),
+        new("cached topic, member", Statements: 0, Kilobytes: 49, visits => visits.CachedTopicAsync(visits.Member)),
+        new("uncached topic, guest", Statements: 1, Kilobytes: 196, visits => visits.UncachedTopicAsync(visits.Guest)),
+        new("uncached topic, member", Statements: 1, Kilobytes: 173, visits => visits.UncachedTopicAsync(visits.Member)),
+        new("read mark", Statements: 2, Kilobytes: 47, visits => visits.ReadMarkAsync()),
+        new("opening a stream", Statements: 0, Kilobytes: 34, visits => visits.StreamAsync()),
+        new("reply, with the next page", Statements: 15, Kilobytes: 655, visits => visits.ReplyAsync()),
+        new("idle second", Statements: 5, Kilobytes: 132, visits => visits.IdleSecondAsync()),
     ];
 
     /// <summary>Bytes can be 10 % over their budget, and 20 % under it. Code allocates less after the runtime has optimized it, and if a
@@ -90,6 +90,9 @@ public sealed class RequestBudgetTests
 
         /// <summary>Four kinds of requests use up one in each attempt.</summary>
         private const int Topics = 4 * MaxAttempts + 2;
+
+        /// <summary>The board keeps the latest topics at their first visit. Most topics are older.</summary>
+        private const int LaterTopics = 100;
 
         private readonly PlainBrowser _browser = new(board.Node.Url);
         private readonly Queue<(Guid Topic, Guid LastPost)> _unseen = [];
@@ -212,11 +215,11 @@ public sealed class RequestBudgetTests
                 List<NewRow> authors = [.. Enumerable.Range(0, Authors).Select(i => new NewAccount(next(), $"Author{i}", $"author{i}"))];
                 foreach (var author in authors)
                     yield return author;
-                for (var i = 0; i < Topics; i++)
+                for (var i = 0; i < Topics + LaterTopics; i++)
                 {
                     var topic = next();
                     yield return new(topic, CoreTables.Topic, [channel, authors[0].Id, $"A topic with the number {i}", null]);
-                    for (var number = 0; number < PostsOfTopic; number++)
+                    for (var number = 0; number < (i < Topics ? PostsOfTopic : 1); number++)
                     {
                         var post = next();
                         yield return new(post, CoreTables.Post, [topic, authors[number % Authors].Id, null, TextOf(post), null]);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Connect.BoardWeb.Api.Health;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node;
@@ -33,7 +34,7 @@ internal sealed class MeteredBoard : IAsyncDisposable
 
     public BoardNode Node { get; private set; } = null!;
 
-    private bool HasReadTopics => Node.Service<TopicRenewal>().IsDone;
+    private bool HasReadTopics => Node.Service<TopicRenewal>().IsDone && Node.Service<PostsWithParts>().IsComplete;
 
     public static async Task<MeteredBoard> StartAsync()
     {

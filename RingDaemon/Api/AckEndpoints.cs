@@ -17,11 +17,7 @@ public static class AckEndpoints
     public static void MapAck(this RouteGroupBuilder v1)
     {
         v1.MapPost("/ack", PostAsync);
-        v1.MapGet("/ack", (HttpContext http) =>
-        {
-            var waits = new Waits(http.RequestServices);
-            return ServeAsync(http, call => waits.WaitAsync(call, http.RequestAborted));
-        });
+        v1.MapGet("/ack", GetAsync);
     }
 
     /// <summary>Answers one call after the other, until the connection ends. A call that is refused ends it too, and the caller gets the
@@ -50,6 +46,12 @@ public static class AckEndpoints
         {
             // The board opens another connection.
         }
+    }
+
+    private static Task GetAsync(HttpContext http, CancellationToken cancel)
+    {
+        var waits = new Waits(http.RequestServices);
+        return ServeAsync(http, call => waits.WaitAsync(call, cancel));
     }
 
     private static async Task<IResult> PostAsync(AckCall call, HttpContext http)

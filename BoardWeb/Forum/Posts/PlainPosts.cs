@@ -31,24 +31,24 @@ internal sealed class PlainPosts(Authors authors, TopicRenewal renewal, PostsWit
     /// <returns>One more than fit on a page; null if it gives up.</returns>
     public List<PostRow>? OfPage(DbConnection connection, Guid topic, string bound, Guid id, bool backwards)
     {
-        var (isAsWritten, knowsParts) = (renewal.AsWritten(topic) is not null, attached.IsComplete);
+        var (isAsWritten, knowsParts, seen) = (renewal.AsWritten(topic) is not null, attached.IsComplete, attached.Seen);
         var which = $"FORCE INDEX (by_topic) WHERE p.topic_id = ? {bound.Replace("@id", "?", StringComparison.Ordinal)}";
         var sql = Sql(knowsParts, isAsWritten ? "NULL" : OfTopic, which, $"{(backwards ? "DESC" : "ASC")} LIMIT {PostReader.PageSize + 1}");
         Guid[] ids = isAsWritten ? [topic] : [topic, topic];
-        return WithPeople(connection, connection.QueryPrepared(sql, bound.Length == 0 ? ids : [.. ids, id], RowOf));
+        return WithPeople(connection, connection.QueryPrepared(sql, bound.Length == 0 ? ids : [.. ids, id], row => RowOf(row, seen)));
     }
 
     /// <returns>Null if it gives up.</returns>
     public List<PostRow>? Among(DbConnection connection, IReadOnlyCollection<Guid> ids) => WithPeople(connection, Read(connection, ids));
 
     /// <summary>Null if the post is not plain.</summary>
-    private PostRow? RowOf(DbDataReader row)
+    private PostRow? RowOf(DbDataReader row, Watermarks seen)
     {
         var (own, ofTopic) = (row.GetValue(7), row.GetValue(10));
         if (own is not (DBNull or byte[] { Length: 16 }) || ofTopic is not (DBNull or byte[] { Length: 16 }) || row.GetInt64(8) != 0)
             return null;
         var (post, isChanged) = (row.IdAt(0), row.GetInt64(6) != 0);
-        var parts = row.IsDBNull(9) ? attached.Of(post) : row.GetInt64(9);
+        var parts = row.IsDBNull(9) ? attached.Of(post, row.GetInt64(1), seen) : row.GetInt64(9);
         return new(post, row.GetInt64(1), row.IdAt(2), row.IdAt(3), row.IdOrNullAt(4), row.GetString(5), isChanged, parts)
         {
             Review = ApprovalOf(own),
@@ -62,8 +62,13 @@ internal sealed class PlainPosts(Authors authors, TopicRenewal renewal, PostsWit
         $"SELECT {Columns}, {(knowsParts ? "NULL" : attached.Parts.Bits())}, {ofTopic} "
         + $"FROM post p {which} AND {ValidId.Is("p.id")} ORDER BY p.id {end}";
 
-    private List<PostRow?> Read(DbConnection connection, IReadOnlyCollection<Guid> ids) =>
-        ids.Count == 0 ? [] : connection.QueryAmong(Sql(attached.IsComplete, OfTopics, $"WHERE p.id IN {PreparedSql.List}"), ids, RowOf);
+    private List<PostRow?> Read(DbConnection connection, IReadOnlyCollection<Guid> ids)
+    {
+        if (ids.Count == 0)
+            return [];
+        var seen = attached.Seen;
+        return connection.QueryAmong(Sql(attached.IsComplete, OfTopics, $"WHERE p.id IN {PreparedSql.List}"), ids, row => RowOf(row, seen));
+    }
 
     private List<PostRow>? WithPeople(DbConnection connection, List<PostRow?> found)
     {

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
@@ -42,12 +43,15 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
     /// <summary>False while it may miss posts.</summary>
     public bool IsComplete => _readBefore == _reset && feed.Rows == database.Rows;
 
-    /// <summary>The <see cref="PostRow.Parts"/> of a post, perhaps with further bits.</summary>
-    public long Of(Guid post)
+    /// <summary>For <see cref="Of"/>. Take it before the posts are read.</summary>
+    public Watermarks Seen => feed.Seen;
+
+    /// <summary>The <see cref="PostRow.Parts"/> of a post, perhaps with further bits. A post beyond the feed has all.</summary>
+    public long Of(Guid post, long origin, Watermarks seen)
     {
-        var found = 0L;
+        var (found, isNew) = (0L, origin != ImportedRow.Origin && post > seen[origin]);
         for (var i = 0; i < Parts.Length; i++)
-            if (BitsOf(post, i) is var (first, second) && IsSet(first) && IsSet(second) && Parts[i] is { Source: not null, CanRead: true })
+            if (Parts[i] is { Source: not null, CanRead: true } && (isNew || Has(post, i)))
                 found |= 1L << i;
         return found;
     }
@@ -75,9 +79,13 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
             var reset = _reset;
             try
             {
+                var hasMissed = false;
                 for (var i = 0; i < Parts.Length; i++)
                     if (Parts[i].Source is { } table && feed.Has(table))
-                        await ReadAsync(table, i, stoppingToken);
+                        hasMissed |= await ReadAsync(table, i, stoppingToken);
+                // Pages that were made without these rows are still in the caches.
+                if (hasMissed && _readBefore == reset)
+                    feed.Versions.AddAll();
                 _readBefore = reset;
                 await reset.Task.WaitAsync(Interval, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -93,6 +101,8 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
     private static (int First, int Second) BitsOf(Guid post, int part) =>
         (HashCode.Combine(post, part) & (Bits - 1), HashCode.Combine(part, post) & (Bits - 1));
 
+    private bool Has(Guid post, int part) => BitsOf(post, part) is var (first, second) && IsSet(first) && IsSet(second);
+
     private bool IsSet(int bit) => (Volatile.Read(ref _bits[bit / 32]) & (1 << (bit % 32))) != 0;
 
     private void Add(Guid post, int part)
@@ -102,11 +112,16 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
         Interlocked.Or(ref _bits[second / 32], 1 << (second % 32));
     }
 
-    private async Task ReadAsync(Table table, int part, CancellationToken cancel)
+    /// <returns>True if it has found a post that was not known.</returns>
+    private async Task<bool> ReadAsync(Table table, int part, CancellationToken cancel)
     {
-        var sql = $"SELECT post_id FROM {table} WHERE post_id > @after ORDER BY post_id LIMIT {ReadAtOnce}";
+        var (sql, hasMissed) = ($"SELECT post_id FROM {table} WHERE post_id > @after ORDER BY post_id LIMIT {ReadAtOnce}", false);
         for (var last = Guid.Empty; await database.ReadAsync(c => After(c, last), cancel) is [.., var end] posts; last = end)
+        {
+            hasMissed |= posts.Exists(post => !Has(post, part));
             posts.ForEach(post => Add(post, part));
+        }
+        return hasMissed;
 
         List<Guid> After(DbConnection connection, Guid post) =>
             [.. connection.Query<byte[]>(sql, new { after = Ids.Bytes(post) }).Select(Ids.Of)];

@@ -34,11 +34,17 @@ public sealed class CompressedFragments
     private readonly Cache<SequenceKey<long>, GzipPart> _known = new(MaxBytes) { SizeOf = part => EntryBytes + part.Bytes };
     private readonly Cache<(long Earlier, long Row), GzipPart> _rows = new(MaxRowBytes) { SizeOf = part => RowBytes + part.Bytes };
 
+    private readonly Lock[] _gates = [.. Enumerable.Range(0, 16).Select(_ => new Lock())];
+
     public GzipPart Of(HtmlFragment[] fragments)
     {
         var key = new SequenceKey<long>(Array.ConvertAll(fragments, fragment => fragment.Number));
-        if (!_known.TryGet(key, out var part))
-            _known.Put(key, part = Compress(fragments));
+        if (_known.TryGet(key, out var part))
+            return part;
+        // After a reply, all readers of the topic ask at once.
+        lock (_gates[(uint)key.GetHashCode() % _gates.Length])
+            if (!_known.TryGet(key, out part))
+                _known.Put(key, part = Compress(fragments));
         return part;
     }
 
