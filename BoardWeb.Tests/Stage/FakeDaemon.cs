@@ -188,13 +188,7 @@ public sealed partial class FakeDaemon : IAsyncDisposable
             Interlocked.Increment(ref daemon._ackRequests);
             return daemon.AnswerAsync(call);
         });
-        app.MapGet("/v1/ack", (HttpContext http) =>
-        {
-            if (daemon.KeepsNoConnections)
-                return Results.StatusCode(StatusCodes.Status405MethodNotAllowed).ExecuteAsync(http);
-            daemon.AckConnections.Enqueue(http.Abort);
-            return AckEndpoints.ServeAsync(http, call => daemon.Broken ? throw new FormatException() : daemon.AnswerAsync(call));
-        });
+        app.MapGet("/v1/ack", daemon.ServeAcksAsync);
         app.MapPost("/v1/rows/skipped", (SkippedRowsReport report) =>
         {
             daemon.Skipped = report;
@@ -224,6 +218,14 @@ public sealed partial class FakeDaemon : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
+
+    private Task ServeAcksAsync(HttpContext http)
+    {
+        if (KeepsNoConnections)
+            return Results.StatusCode(StatusCodes.Status405MethodNotAllowed).ExecuteAsync(http);
+        AckConnections.Enqueue(http.Abort);
+        return AckEndpoints.ServeAsync(http, call => Broken ? throw new FormatException() : AnswerAsync(call));
+    }
 
     private async Task<AckResult> AnswerAsync(AckCall call)
     {

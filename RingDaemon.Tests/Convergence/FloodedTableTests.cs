@@ -30,7 +30,6 @@ public sealed class FloodedTableTests(TestServers servers)
     [Theory]
     [InlineData("deleted")]
     [InlineData("inserted")]
-    [InlineData("deleted before new statistics")]
     [InlineData("deleted while a count is lost")]
     public async Task An_old_row_is_noticed_at_once_without_reading_all_rows(string change)
     {
@@ -40,8 +39,6 @@ public sealed class FloodedTableTests(TestServers servers)
             _table.Insert(OldKey(7000) + 1);
         else
             _table.Delete(OldKey(7000));
-        if (change == "deleted before new statistics")
-            _table.MakeStatistics();
         if (change == "deleted while a count is lost")
             _table.LoseCount();
 
@@ -49,6 +46,18 @@ public sealed class FloodedTableTests(TestServers servers)
 
         Assert.Equal(OldTruth(), kept.Tree.Of(0, NewKey(0) - 1));
         Assert.InRange(_table.RowsDigested - read, 1, OldRows / 2);
+    }
+
+    [Fact]
+    public async Task New_statistics_make_it_read_all_rows_also_during_a_flood()
+    {
+        var kept = await FloodedAsync();
+        _table.Update(OldKey(7000), 77);
+        _table.MakeStatistics();
+
+        await kept.RefreshAsync(null, whole: false, Cancel);
+
+        Assert.Equal(OldTruth(), kept.Tree.Of(0, NewKey(0) - 1));
     }
 
     [Fact]

@@ -33,6 +33,7 @@ public sealed class Checksum(Func<IReplica[]> replicas, TimeProvider time)
         var alive = replicas();
         for (var round = 1; ; round++)
         {
+            var began = time.GetUtcNow();
             var asked = await DigestsAsync(alive, whole && round == 1, cancel);
             var answers = asked.OfType<NodeDigests>().ToArray();
             var answering = alive.Where(r => answers.Any(a => a.Node == r.Name)).ToArray();
@@ -69,7 +70,7 @@ public sealed class Checksum(Func<IReplica[]> replicas, TimeProvider time)
             return new(
                 equal,
                 tables,
-                equal ? time.GetUtcNow() - unproven : null,
+                equal ? began - unproven : null,
                 [.. found.Take(ChecksumReport.MaxDifferences)],
                 more,
                 unheard,

@@ -92,7 +92,7 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
             // The whole table was read a moment ago. Once per refresh is enough.
             if (outcome == Outcome.Settled || (outcome != Outcome.Busy && read))
                 return;
-            if (outcome == Outcome.Flooded || (outcome == Outcome.Unexplained && await IsFloodedAsync(cancel)))
+            if (outcome == Outcome.Flooded)
             {
                 await RecountAsync(cancel);
                 return;

@@ -79,13 +79,10 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
             var reset = _reset;
             try
             {
-                var hasMissed = false;
                 for (var i = 0; i < Parts.Length; i++)
                     if (Parts[i].Source is { } table && feed.Has(table))
-                        hasMissed |= await ReadAsync(table, i, stoppingToken);
-                // Pages that were made without these rows are still in the caches.
-                if (hasMissed && _readBefore == reset)
-                    feed.Versions.AddAll();
+                        await ReadAsync(table, i, stoppingToken);
+
                 _readBefore = reset;
                 await reset.Task.WaitAsync(Interval, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -112,16 +109,11 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
         Interlocked.Or(ref _bits[second / 32], 1 << (second % 32));
     }
 
-    /// <returns>True if it has found a post that was not known.</returns>
-    private async Task<bool> ReadAsync(Table table, int part, CancellationToken cancel)
+    private async Task ReadAsync(Table table, int part, CancellationToken cancel)
     {
-        var (sql, hasMissed) = ($"SELECT post_id FROM {table} WHERE post_id > @after ORDER BY post_id LIMIT {ReadAtOnce}", false);
+        var sql = $"SELECT post_id FROM {table} WHERE post_id > @after ORDER BY post_id LIMIT {ReadAtOnce}";
         for (var last = Guid.Empty; await database.ReadAsync(c => After(c, last), cancel) is [.., var end] posts; last = end)
-        {
-            hasMissed |= posts.Exists(post => !Has(post, part));
             posts.ForEach(post => Add(post, part));
-        }
-        return hasMissed;
 
         List<Guid> After(DbConnection connection, Guid post) =>
             [.. connection.Query<byte[]>(sql, new { after = Ids.Bytes(post) }).Select(Ids.Of)];

@@ -79,10 +79,11 @@ public sealed class ReadMarks(
         };
 
     /// <summary>Saves or drops all marks that <see cref="Add"/> has got so far.</summary>
-    public async Task SaveWaitingAsync()
+    /// <param name="account">Only the marks of this reader, for a page that finds them with SQL.</param>
+    public async Task SaveWaitingAsync(Guid? account = null)
     {
         using var acting = Actor.OfJob("read marks").Begin();
-        foreach (var marks in reader.Unsaved.All().Chunk(MaxBatch))
+        foreach (var marks in reader.Unsaved.All().Where(mark => account is null || mark.Account == account).Chunk(MaxBatch))
         {
             feed.BeginPage(); // its parts share one step
             var isSaved = await SaveAsync(marks, CancellationToken.None);
@@ -90,9 +91,6 @@ public sealed class ReadMarks(
                 reader.Unsaved.Remove(mark, isSaved);
         }
     }
-
-    /// <summary>For a page that finds the marks of this reader with SQL.</summary>
-    public Task SaveWaitingAsync(Guid account) => reader.Unsaved.Of(account) is null ? Task.CompletedTask : SaveWaitingAsync();
 
     /// <summary>The web server has stopped before, and the writer stops afterwards.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
