@@ -49,9 +49,6 @@ public sealed class ChangeFeed : IDisposable
     /// <summary>The last <see cref="LookAsync"/> whose rows were read.</summary>
     private volatile Look _look = new(0, null);
 
-    /// <summary>The first step after a look that has found new rows. It need not ask for them again.</summary>
-    private long _withNews;
-
     public ChangeFeed(
         BoardDatabase database,
         Versions versions,
@@ -218,11 +215,7 @@ public sealed class ChangeFeed : IDisposable
         if (full)
             await StepAsync(cancel);
         else if (look.Position != _look.Position || !HasOwnRows || _database.Rows != Rows)
-        {
-            var step = NextStep;
-            Volatile.Write(ref _withNews, step);
-            await ReachAsync(step, cancel);
-        }
+            await LatestAsync(cancel);
         _look = look;
     }
 
@@ -269,10 +262,9 @@ public sealed class ChangeFeed : IDisposable
         var step = new Step(Interlocked.Increment(ref _begun), Stopwatch.GetTimestamp(), Own.Now, _last.Position);
         _running = step;
         quick &= rows == Rows;
-        var reads = !quick || step.Own != _last.Own || step.Number == Volatile.Read(ref _withNews);
         if (!quick)
             await _queries.ReadSchemaAsync(_tables, cancel);
-        else if (!reads)
+        else // also after a commit of this node, or the next step would read all tables again
             step = step with { Position = await _queries.PositionAsync(Followed, _time.GetUtcNow(), cancel) };
         if (rows != Rows)
         {
@@ -280,7 +272,7 @@ public sealed class ChangeFeed : IDisposable
             await ResetAsync(cancel);
             Rows = rows;
         }
-        if (reads || step.Position != _last.Position)
+        if (!quick || step.Position != _last.Position || step.Own != _last.Own)
             await _cursor.ReadAsync(changes => ApplyAsync([.. changes.Select(AsMeant)], cancel), quick, cancel);
         (_last, SteppedAt) = (step, quick ? SteppedAt : Versions.Now);
         if (!quick || Versions.Now != before)

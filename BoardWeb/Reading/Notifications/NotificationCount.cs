@@ -42,7 +42,7 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
     {
         // Its parts share one step of the feed.
         if (!feed.IsInPage)
-            feed.BeginPage();
+            feed.BeginPage(feed.LateStep);
         var me = Viewer.Of(user).Account!.Value;
         var seen = reader.Known(me, me)?.Mark;
         var (count, topics) = await notifications.CountWithTopicsAsync(user, default);
