@@ -26,7 +26,8 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
     /// <summary>An import resets it many times in a second.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
-    /// <summary>As in <see cref="Topics.TopicRenewal"/>, for rows with old ids that were inserted by hand.</summary>
+    /// <summary>For rows with old ids that were inserted by hand. Cached pages show them after the next round of
+    /// <see cref="Topics.TopicRenewal"/>.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
 
     /// <summary>Its pages take memory only when they are written, so the collector must not copy it.</summary>

@@ -83,7 +83,7 @@ public sealed class ReadMarks(
     public async Task SaveWaitingAsync(Guid? account = null)
     {
         using var acting = Actor.OfJob("read marks").Begin();
-        foreach (var marks in reader.Unsaved.All().Where(mark => account is null || mark.Account == account).Chunk(MaxBatch))
+        foreach (var marks in reader.Unsaved.Waiting(account).Chunk(MaxBatch))
         {
             feed.BeginPage(); // its parts share one step
             var isSaved = await SaveAsync(marks, CancellationToken.None);

@@ -21,7 +21,11 @@ internal sealed class UnsavedMarks(Versions versions)
     /// <summary>The mark of each subject; null if the reader has none.</summary>
     public ImmutableDictionary<Guid, Guid>? Of(Guid account) => _readers.GetValueOrDefault(account);
 
-    public List<ReadMark> All() => [.. _readers.SelectMany(reader => reader.Value.Select(m => new ReadMark(reader.Key, m.Key, m.Value)))];
+    /// <param name="account">Null for those of all readers.</param>
+    public List<ReadMark> Waiting(Guid? account) =>
+        account is { } one
+            ? [.. (Of(one) ?? []).Select(m => new ReadMark(one, m.Key, m.Value))]
+            : [.. _readers.Keys.SelectMany(reader => Waiting(reader))];
 
     /// <returns>False if <see cref="ReadMarks.MaxWaiting"/> others are waiting.</returns>
     public bool TryAdd(ReadMark mark)

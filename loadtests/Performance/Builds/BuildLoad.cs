@@ -112,7 +112,7 @@ internal sealed class BuildLoad(BuildNode node, ScenarioFile file) : IDisposable
     public void EndTogether(LoadResult load)
     {
         Result.Memory = node.Memory();
-        Result.Steps = load.ByStep;
+        (Result.Steps, Result.Failed) = (load.ByStep, LoadTurn.ErrorsOf(load));
         if (!Result.HasKeptUp(load.Iterations))
             Result.Void.Add($"{file.Name}, {Result.Name}: the machine was too slow for this rate");
         EndTurns(load);

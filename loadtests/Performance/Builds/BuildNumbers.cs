@@ -19,12 +19,17 @@ public sealed record BuildNumbers(int Posts, BuildResult Checkout, BuildResult B
     public string Body()
     {
         var (turns, seconds) = (Checkout.Together, (double)Checkout.Together.Count * TurnSeconds);
-        return $"Each build has one node with {Posts:n0} posts. Both got {turns.Sum(t => t.Visits) / seconds:0.#} visits and "
-            + $"{turns.Sum(t => t.Requests) / seconds:0.#} requests per second at the same time, for {turns.Count} turns of "
+        return $"Each build has one node with {Posts:n0} posts. Both got the same visits at the same time, for {turns.Count} turns of "
             + $"{TurnSeconds} s. Together they used {Both.Sum(b => b.Together.Sum(t => t.Time.Node)) / 1000 / seconds:0.00} cores. "
-            + $"The values include work in the background.\n\n{Cost.Table(Checkout.Name, Baseline.Name)}\n"
-            + string.Concat(Both.Select(build => $"- Memory (Pss) of {build.Name}: {build.Memory?.Node:0} MiB ({build.Memory}).\n"))
+            + "The values include work in the background. Each turn gives a ratio, the first build ÷ the second, and the table has their "
+            + $"median.\n\n{Cost.Table(Checkout.Name, Baseline.Name)}\n"
+            + string.Concat(Both.Select(Line))
             + Alternating();
+
+        string Line(BuildResult build) =>
+            $"- {build.Name}: {build.Together.Sum(t => t.Visits) / seconds:0.#} visits and "
+            + $"{build.Together.Sum(t => t.Requests) / seconds:0.#} requests per second; {build.Failed} requests failed. "
+            + $"Memory (Pss): {build.Memory?.Node:0} MiB ({build.Memory}).\n";
     }
 
     private string Alternating()

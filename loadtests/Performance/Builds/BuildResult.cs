@@ -21,6 +21,9 @@ public sealed record BuildResult(string Name, List<Work> Together, List<LoadTurn
     /// <summary>The requests of the turns at the same time.</summary>
     public IReadOnlyList<GroupFigures> Steps { get; set; } = [];
 
+    /// <summary>The requests that failed in those turns.</summary>
+    public long Failed { get; set; }
+
     /// <summary>Acknowledged posts that the server lacks.</summary>
     public int Lost { get; set; }
 

@@ -11,6 +11,8 @@ public sealed record DayNumbers(int Posts, int People, List<LoadTurn> Checkout, 
 
     public double? Ratio => RateSearch.Best(Release) is { } old ? (RateSearch.Best(Checkout)?.Rate ?? 0) / old.Rate : null;
 
+    private IEnumerable<LoadTurn> Highest => new[] { RateSearch.Best(Checkout), RateSearch.Best(Release) }.OfType<LoadTurn>();
+
     public IEnumerable<Verdict> Verdicts() =>
         [
             Release.Count > 0 ? new($"highest rate ÷ that of {Release[0].Board}", TargetRatio, Ratio) { AtLeast = true }
@@ -30,8 +32,7 @@ public sealed record DayNumbers(int Posts, int People, List<LoadTurn> Checkout, 
         $"{People:n0} members with open pages visit a board of {Posts:n0} posts (`loadtests/examples/day.yaml`). A rate holds if the p99 "
         + $"of all requests is under {LoadTurn.MaxMilliseconds} ms, none fails, the generator is on time, and the pages stay open. "
         + "Each build has its own node, which shares the processors with the generator."
-        + "\n\n## Highest rates that have held\n\n"
-        + LoadTurn.Table(new[] { RateSearch.Best(Checkout), RateSearch.Best(Release) }.OfType<LoadTurn>())
+        + (Checkout.Count + Release.Count > 1 ? $"\n\n## Highest rates that have held\n\n{LoadTurn.Table(Highest)}" : "\n")
         + $"\n## Turns\n\n{LoadTurn.Table(Checkout.Concat(Release))}"
         + string.Concat(new[] { Checkout, Release }.SelectMany(AtTheLimit).Select(Steps));
 
