@@ -30,8 +30,8 @@ public static class RequestArrival
             {
                 if (HttpMethods.IsGet(context.Request.Method))
                     context.Items[Step] = feed.Value.NextStep;
-                else if (feed.Value.Lag > TimeSpan.Zero && IsWriteOfBrowser(context))
-                    NoteWrite(context, feed.Value, node);
+                else if (feed.Value.Lag > TimeSpan.Zero && MayBeWriteOfBrowser(context))
+                    context.Response.Cookies.Append(Cookie, node, LastWrite.OptionsFor(context, CookieLifetime));
                 if (context.Request.Cookies[Cookie] is { } wroteOn && wroteOn != node)
                     NeedsAllRows(context);
                 return next(context);
@@ -53,19 +53,7 @@ public static class RequestArrival
     }
 
     /// <summary>Read marks may reach other nodes late.</summary>
-    private static bool IsWriteOfBrowser(HttpContext context) =>
+    private static bool MayBeWriteOfBrowser(HttpContext context) =>
         context.Request is { Method: not "HEAD", Headers: { Cookie.Count: > 0, Authorization.Count: 0 } }
         && context.Request.Path != "/write/read";
-
-    /// <summary>A commit during the request can be that of somebody else. Then a page only asks for rows without need.</summary>
-    private static void NoteWrite(HttpContext context, ChangeFeed feed, string node)
-    {
-        var before = feed.Own.Now;
-        context.Response.OnStarting(() =>
-        {
-            if (feed.Own.Now != before)
-                context.Response.Cookies.Append(Cookie, node, LastWrite.OptionsFor(context, CookieLifetime));
-            return Task.CompletedTask;
-        });
-    }
 }
