@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Histories.Model;
 using Connect.BoardWeb.Tests.Histories.TwoSides;
 using Connect.BoardWeb.Tests.Stage;
@@ -78,6 +80,24 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await A.CallAsync($"POST waiting/{held}/approve", new { });
         await _sides.HealAsync();
         Assert.Equal([_to], await B.FindAsync($"{_word}h", _sides.Guest, _from, _to));
+    }
+
+    [Fact]
+    public async Task A_rejection_holds_for_a_reader_who_got_the_row_of_the_copy_before_its_correction()
+    {
+        var held = await A.ReplyAsync(_from, Sides.ListedWord);
+        await A.CallAsync($"POST waiting/{held}/approve", new { });
+        await _sides.ExchangeAsync();
+        await A.CallAsync($"POST waiting/{held}/reject", new { });
+        await B.MoveAsync(_from, _to, held);
+        await _sides.HealAsync();
+        var copy = await B.IdAsync(held);
+
+        var state = (await B.Board.Node.Service<BoardDatabase>().ReadAsync(c => PostRevisions.Of(c, [copy]), default))[copy];
+
+        Assert.Equal(Approval.Rejected, state.ReviewInPlaceOf(Approval.Approved)?.Value);
+        Assert.Null(state.ReviewInPlaceOf(Approval.Rejected));
+        Assert.False(state.IsShown);
     }
 
     [Theory, Trait("Run", "all")]

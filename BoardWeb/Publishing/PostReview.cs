@@ -190,8 +190,9 @@ public sealed class PostReview(
     private (Guid Subject, Decision? Before) Find(DbConnection connection, Guid id, PostView post)
     {
         var ofTopic = decisions.Of(connection, post.Topic)[DecisionProperty.Review];
-        return id == post.Topic || (ofTopic is not null && post.State.Move is null && FirstPost.Of(connection, post.Topic) == post.Id)
-            ? (post.Topic, ofTopic)
-            : (post.Id, post.State.Review ?? decisions.Of(connection, post.Id)[DecisionProperty.Review]);
+        if (id == post.Topic || (ofTopic is not null && post.State.Move is null && FirstPost.Of(connection, post.Topic) == post.Id))
+            return (post.Topic, ofTopic);
+        var own = decisions.Of(connection, post.Id)[DecisionProperty.Review];
+        return (post.Id, post.State.ReviewInPlaceOf(own?.Value) ?? own);
     }
 }

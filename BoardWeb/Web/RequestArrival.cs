@@ -31,7 +31,7 @@ public static class RequestArrival
                 if (HttpMethods.IsGet(context.Request.Method))
                     context.Items[Step] = feed.Value.NextStep;
                 else if (feed.Value.Lag > TimeSpan.Zero && MayBeWriteOfBrowser(context))
-                    context.Response.Cookies.Append(Cookie, node, LastWrite.OptionsFor(context, CookieLifetime));
+                    SetCookie(context, node);
                 if (context.Request.Cookies[Cookie] is { } wroteOn && wroteOn != node)
                     NeedsAllRows(context);
                 return next(context);
@@ -51,6 +51,14 @@ public static class RequestArrival
         var isEnough = context.User.Identity is { IsAuthenticated: true } || (feed.IsRecent && feed.HasOwnRows);
         return isEnough && context.Items.TryGetValue(Step, out var step) ? (long?)step : null;
     }
+
+    /// <summary>Sets it last: an error page clears the headers, although the request may have saved something.</summary>
+    private static void SetCookie(HttpContext context, string node) =>
+        context.Response.OnStarting(() =>
+        {
+            context.Response.Cookies.Append(Cookie, node, LastWrite.OptionsFor(context, CookieLifetime));
+            return Task.CompletedTask;
+        });
 
     /// <summary>Read marks may reach other nodes late.</summary>
     private static bool MayBeWriteOfBrowser(HttpContext context) =>

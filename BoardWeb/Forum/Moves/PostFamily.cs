@@ -138,7 +138,7 @@ public sealed class PostFamily
             yield return Repeated(erasure, null);
             yield break;
         }
-        if (State.Review is { } review)
+        if (State.ReviewInPlaceOf(OwnReviewOf(Id)) is { } review)
             yield return new NewDecision(IdMarks.Derived(next()), Id, review.Property, review.Value, review.ById, review.Reason);
         if (State.Edit is { } edit && edit.Body != own.Edit?.Body)
             yield return Repeated(edit, edit.Body);
@@ -202,7 +202,7 @@ public sealed class PostFamily
         {
             Erasure = own.Erasure ?? Erasure,
             Edit = IsHere && _history.EditMissingAt(Id) is { } edit ? edit : own.Edit,
-            Review = IsHere && Review is { } review && review.Value != OwnReviewOf(Id) ? review : null,
+            Review = IsHere ? Review : null,
             IsOwnText = own.Move is null || Posts.Any(post => post.Id == Id && IsWrittenByAuthor(post)),
             Newest = _revisions.Select(r => r.Id).Concat(_reviews.Rows.Select(d => d.Id)).Append(Id).Max(),
         };

@@ -373,7 +373,7 @@ public sealed class PostReader(
 
         // The query knows only the own review of a post, not a later one of its copies.
         bool IsWithheld(PostRow row) =>
-            states.GetValueOrDefault(row.Id)?.Review is { } review
+            states.GetValueOrDefault(row.Id)?.ReviewInPlaceOf(row.Review?.Value) is { } review
             && AccessRule.OfPost(viewer, row.AuthorId, review.Value, isDeleted: false, directory.Known.ChannelOfHeld(row.Topic, row.Id))
                 == Visibility.Absent;
 
@@ -500,7 +500,7 @@ public sealed class PostReader(
     {
         if (row.Removal is { } removal)
             return removal;
-        var own = state.Review is { } ofCopy ? new(ofCopy.Id, ofCopy.Value, ofCopy.Reason) : row.Review;
+        var own = state.ReviewInPlaceOf(row.Review?.Value) is { } ofCopy ? new(ofCopy.Id, ofCopy.Value, ofCopy.Reason) : row.Review;
         var topics = row.TopicReview;
         return own is { IsHeld: true } ? own
             : topics is { IsHeld: true } ? topics

@@ -33,7 +33,7 @@ public sealed record PostState(Revision? Edit, Revision? Deletion, Revision? Res
 {
     public static readonly PostState AsWritten = new(null, null, null, null, null);
 
-    /// <summary>The review of a copy if it replaces that of the post; mostly null.</summary>
+    /// <summary>For a moved post, the review that counts among all its places; else null.</summary>
     public Decision? Review { get; init; }
 
     /// <summary>The edit with which somebody else than the author wrote the current text of a shared post, also before it was moved.
@@ -52,11 +52,15 @@ public sealed record PostState(Revision? Edit, Revision? Deletion, Revision? Res
         : Deletion is { } deletion && !RowOrder.IsAfter(Restoration?.Id ?? Guid.Empty, deletion.Id) ? deletion
         : null;
 
-    /// <summary>It is not deleted, and no <see cref="Review"/> holds it. Its own review can still do so.</summary>
+    /// <summary>It is not deleted, and no <see cref="Review"/> holds it. A post that was never moved can still be held.</summary>
     public bool IsShown => Deleted is null && Review is null or { Value: Approval.Approved };
 
     /// <summary>Null if nobody has edited the post. A <see cref="ConvertedText"/> does not count.</summary>
     public DateTimeOffset? EditedAt => Edit is { } edit && !ConvertedText.Is(edit.Post, edit.Id) ? edit.At : null;
+
+    /// <summary><see cref="Review"/>, unless the post's own review has the same value. Another query has read that one, so a correction
+    /// can have arrived between the two.</summary>
+    public Decision? ReviewInPlaceOf(string? own) => Review?.Value != (own ?? Approval.Approved) ? Review : null;
 
     /// <summary>The current text of a post that was written with this one; empty if it is deleted.</summary>
     public string TextOf(string original) => Deleted is null ? Edit?.Body ?? original : "";
