@@ -256,7 +256,8 @@ public static class FaultKinds
     {
         var node = random.Node();
         const string Statements = "SET SESSION sql_log_bin = 0; ALTER TABLE post MODIFY author_id BINARY(16) NOT NULL AFTER node";
-        return new(node, "moves a column of post", Statements, new("table post: column 3 is author_id", node))
+        // A moment earlier, another finding can have the same reason, but not the command that mends it.
+        return new(node, "moves a column of post", Statements, new("^table definitions differ: table post: column 3 is author_id", node))
         {
             Hold = random.Seconds(4, 8),
         };
