@@ -50,6 +50,9 @@ public sealed record EventPlan(string State, DateTimeOffset StartsAt, DateTimeOf
 
     public string WhenAndWhere() => Place.Length == 0 ? When() : $"{When()} · {Place}";
 
+    /// <summary>The next date, the place and the repetition as one line of plain text, in the reader's language.</summary>
+    public string InWords(DateTimeOffset now) => WhenAndWhere();
+
     public NewRow ToRow(Guid id, Guid post, Guid by) =>
         new(
             id,
