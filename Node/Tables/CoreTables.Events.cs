@@ -9,6 +9,12 @@ public static partial class CoreTables
     /// <summary>In characters: enough for a postal address.</summary>
     public const int MaxEventPlace = 200;
 
+    /// <summary>The weeks from one date of an event to the next: at most a year.</summary>
+    public const int MaxEventWeeks = 52;
+
+    /// <summary>The characters of a day like 2030-05-08.</summary>
+    private const int DayLength = 10;
+
     public static readonly Table TopicEvent = new()
     {
         Name = "topic_event",
@@ -51,6 +57,64 @@ public static partial class CoreTables
         Grants = Table.Never,
     };
 
+    /// <summary>How an event repeats. A row precedes the first <see cref="TopicEvent"/> to which it applies.</summary>
+    public static readonly Table EventSeries = new()
+    {
+        Name = "event_series",
+        Step = 24,
+        Columns =
+        [
+            Id("post_id"),
+            Id("author_id"),
+            Text("repeats", 20, TextForm.Word).Copy(),
+            Number("every_weeks", MaxEventWeeks).Copy("0"),
+            Text("last_date", DayLength, TextForm.Line).Copy(),
+            Text("undated_day", DayLength, TextForm.Line).Copy(),
+        ],
+        Key = ["post_id"],
+        Owner = "author_id",
+        Needs = (Right.EditPost, "post_id"),
+        Place = Place.Post("post_id"),
+        Export = new("event-series") { OmitsErased = true },
+        Erasure = [new(Erasure.Post, "post_id")],
+        Move = Move.WithPost("post_id"),
+        Followed = ["post_id"],
+        Grants = Table.Never,
+    };
+
+    /// <summary>One date of a series is cancelled, or takes place again.</summary>
+    public static readonly Table EventDate = new()
+    {
+        Name = "event_date",
+        Step = 24,
+        Columns = [Id("post_id"), Id("author_id"), Text("day", DayLength, TextForm.Line).Copy(), Flag("cancelled")],
+        Key = ["post_id", "day"],
+        Owner = "author_id",
+        Needs = (Right.EditPost, "post_id"),
+        Place = Place.Post("post_id"),
+        Export = new("event-date") { OmitsErased = true },
+        Erasure = [new(Erasure.Post, "post_id")],
+        Move = Move.WithPost("post_id", "day"),
+        Followed = ["post_id"],
+        Grants = Table.Never,
+    };
+
+    /// <summary>As <see cref="EventAnswer"/>, for one date of a series.</summary>
+    public static readonly Table EventDateAnswer = new()
+    {
+        Name = "event_date_answer",
+        Step = 24,
+        Columns = [Id("post_id"), Id("author_id"), Text("day", DayLength, TextForm.Line).Copy(), Text("answer", 10, TextForm.Word).Copy()],
+        Key = ["post_id", "author_id", "day"],
+        Owner = "author_id",
+        Place = Place.Post("post_id"),
+        Export = new("event-date-answer") { Where = "x.answer <> ''", OmitsErased = true },
+        Erasure = [new(Erasure.Post, "post_id"), new(Erasure.Account, "author_id", ("day", "''"), ("answer", "''"), ("author_id", "x.id"))],
+        Move = Move.WithPost("post_id", "author_id", "day"),
+        Followed = ["post_id", "author_id"],
+        Grants = Table.Never,
+    };
+
     /// <summary>The parts of a post that people answer, and that can begin an <see cref="AnswerRound"/>.</summary>
     public static IReadOnlyList<Table> AnsweredParts => [Poll, TopicEvent];
 
@@ -64,5 +128,12 @@ public static partial class CoreTables
         {
             Where = "x.kind IN ('event-soon', 'event-edit', 'event-off')",
             Needs = RestrictionKind.Traces,
+        };
+
+    private static Erasure NoticesOfDates =>
+        NoticesOfEvents with
+        {
+            Where = "x.kind IN ('event-next', 'event-skip', 'event-back')",
+            Needs = RestrictionKind.Series,
         };
 }

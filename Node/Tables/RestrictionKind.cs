@@ -36,6 +36,7 @@ public static class RestrictionKind
         InvitedAddresses = "erased addresses of unused invitations",
         Events = "erasing events and their answers",
         Rounds = "events and polls that began anew",
+        Series = "events that repeat",
         OwnEdits = "hidden versions of shared posts",
         Clocks = "changes with a time in the future",
         ProgramAccess = CredentialKinds.ProgramAccess;
@@ -81,6 +82,7 @@ public static class RestrictionKind
             FilesInBucket or LargeFiles or DoubledParts or UncheckedFiles or Addresses => 21,
             Traces => 22,
             InvitedAddresses or Silence or Rounds or OwnEdits => 23,
+            Series => 24,
             _ => DecisionKinds.All.FirstOrDefault(d => d.Restriction == kind && d.Step > 0)?.Step ?? BoardSchema.Steps.Count,
         };
 

@@ -13,11 +13,15 @@ using Ical.Net.Serialization;
 
 namespace Connect.BoardWeb.Features.Events;
 
-/// <summary>Events as iCalendar files (RFC 5545). Nothing repeats, so times are in UTC, and no program needs the rules of a zone.</summary>
+/// <summary>Events as iCalendar files (RFC 5545). Each date is an entry of its own with times in UTC, so no program needs
+/// the rules of a zone, and all agree with the board about summer time and short months.</summary>
 internal static partial class CalendarFiles
 {
-    /// <summary>Each event needs its post, so a file has as many as the longest list of the API.</summary>
-    private const int MaxEvents = 200;
+    /// <summary>A year of about twenty weekly events, in half a megabyte.</summary>
+    private const int MaxEvents = 1000;
+
+    /// <summary>How far a file has the dates of a series.</summary>
+    private static readonly TimeSpan Ahead = TimeSpan.FromDays(366);
 
     /// <summary>A calendar that subscribes drops what the file lacks, so past events stay for a while.</summary>
     private static readonly TimeSpan Kept = TimeSpan.FromDays(7);
@@ -38,7 +42,7 @@ internal static partial class CalendarFiles
     {
         var (found, _) = await events.PageAsync(
             context.User,
-            new(time.GetUtcNow() - Kept, mine == true, MaxEvents),
+            new(time.GetUtcNow() - Kept, mine == true, MaxEvents) { Ahead = Ahead },
             context.RequestAborted
         );
         var calendar = new Calendar();
@@ -46,11 +50,23 @@ internal static partial class CalendarFiles
         return FileOf(calendar, found, context, "events.ics");
     }
 
-    private static async Task<IResult> OfOneAsync(Guid id, HttpContext context, EventReader events, MovedPlaces moved) =>
-        await events.FindAsync(await moved.FindMovedAsync(id, context.RequestAborted) ?? id, context.User, context.RequestAborted)
-            is { } found
-            ? FileOf(new(), [found], context, "event.ics")
-            : Results.NotFound();
+    /// <param name="date">Null for all dates.</param>
+    private static async Task<IResult> OfOneAsync(
+        Guid id,
+        DateOnly? date,
+        HttpContext context,
+        EventReader events,
+        MovedPlaces moved,
+        TimeProvider time
+    )
+    {
+        var post = await moved.FindMovedAsync(id, context.RequestAborted) ?? id;
+        if ((await events.FindAsync(post, context.User, context.RequestAborted))?.On(date) is not { } found)
+            return Results.NotFound();
+        var (plan, now) = (found.Event.Plan, time.GetUtcNow());
+        var dates = date is null ? plan.DatesSince(now - Kept).TakeWhile(each => each.StartsAt <= found.Date.StartsAt + Ahead) : [];
+        return FileOf(new(), [.. dates.DefaultIfEmpty(found.Date).Select(each => found with { Date = each })], context, "event.ics");
+    }
 
     private static IResult FileOf(Calendar calendar, List<ListedEvent> events, HttpContext context, string name)
     {
@@ -63,11 +79,11 @@ internal static partial class CalendarFiles
 
     private static CalendarEvent EntryOf(ListedEvent listed, Uri root)
     {
-        var (plan, changed, link) = (listed.Event.Plan, Uuid7.TimeOf(listed.Event.Version), new Uri(root, listed.Post.Address));
+        var (plan, changed, link) = (listed.Date, Uuid7.TimeOf(listed.Event.Version), new Uri(root, listed.Post.Address));
         var end = plan.IsAllDay ? (plan.EndsAt ?? plan.StartsAt).AddDays(1) : plan.EndsAt;
         return new()
         {
-            Uid = $"{PostEvent.KeyOf(listed.Post)}",
+            Uid = UidOf(listed),
             // It must rise with each change, and be the same on all nodes.
             Sequence = (int)Math.Clamp((changed - Uuid7.TimeOf(listed.Post.Id)).TotalSeconds, 0, int.MaxValue),
             DtStamp = new(changed.UtcDateTime),
@@ -82,6 +98,12 @@ internal static partial class CalendarFiles
 
         CalDateTime TimeOf(DateTimeOffset at) => plan.IsAllDay ? new(DateOnly.FromDateTime(at.UtcDateTime)) : new(at.UtcDateTime);
     }
+
+    /// <summary>An event that begins to repeat keeps its entry as one of the dates.</summary>
+    private static string UidOf(ListedEvent listed) =>
+        listed.Event.Plan.Repeats is null || listed.Date.Day == listed.Event.Plan.UndatedDay
+            ? $"{PostEvent.KeyOf(listed.Post)}"
+            : $"{PostEvent.KeyOf(listed.Post)}-{Repetition.TextOf(listed.Date.Day)}";
 
     private static string TextOf(string typed) => UserText.OneLine(UserText.ForXml(typed));
 

@@ -11,18 +11,26 @@ namespace Connect.BoardWeb.Features.Events;
 /// <summary>A new or changed event.</summary>
 /// <param name="StartsAt">With an offset, such as <c>2030-05-08T09:00:00+02:00</c>.</param>
 /// <param name="AllDay">Only the dates count, and <paramref name="EndsAt"/> is the last day.</param>
-/// <param name="TimeZone">Such as <c>Europe/Berlin</c>. Emails name the time in this zone. It does not move the event.</param>
+/// <param name="TimeZone">Such as <c>Europe/Berlin</c>. Emails name the time in this zone. It does not move the event, but all
+/// dates of a series have the same time in it.</param>
+/// <param name="Repeats"><c>never</c>, <c>weekly</c>, <c>monthly</c>, <c>monthly-weekday</c> or <c>monthly-last</c>. This and the next
+/// two fields keep their values if they are left out.</param>
+/// <param name="EveryWeeks">For <c>weekly</c>: from 1 to 52.</param>
+/// <param name="LastDate">Such as <c>2030-10-31</c>; empty for no end.</param>
 public sealed record EventBody(
     [property: JsonConverter(typeof(TimeWithOffset))] DateTimeOffset? StartsAt,
     [property: JsonConverter(typeof(TimeWithOffset))] DateTimeOffset? EndsAt = null,
     string? Place = null,
     bool? AllDay = null,
     string? TimeZone = null,
-    bool? Cancelled = null
+    bool? Cancelled = null,
+    string? Repeats = null,
+    int? EveryWeeks = null,
+    string? LastDate = null
 )
 {
     /// <summary>A time that is further away is probably a typing error.</summary>
-    private const int MaxYears = 20;
+    internal const int MaxYears = 20;
 
     /// <summary>Browsers report former names, such as <c>Asia/Calcutta</c>, which many systems do not have.</summary>
     internal static (string Name, string? Fault) ReadZone(string? typed) =>
@@ -34,7 +42,11 @@ public sealed record EventBody(
     /// <returns>Either the plan or a refusal.</returns>
     public (EventPlan? Plan, Refusal? Refusal) Read(EventPlan? before, DateTimeOffset now)
     {
-        var (zone, zoneFault) = ReadZone(TimeZone);
+        var (repeats, wrongRepetition) = ReadRepetition(before?.Repeats);
+        var (zone, zoneFault) = ReadZone(TimeZone ?? (repeats is not null && before?.Repeats is not null ? before.Zone : null));
+        // An offset does not say when summer time begins.
+        if (repeats is not null && before?.Repeats is null && zone == "" && AllDay != true && StartsAt is { Offset.Ticks: not 0 })
+            zoneFault ??= T["Events.ZoneMissing"];
         var place = UserText.OneLine(UserText.ForXml(Place ?? "")).Trim();
         var refusal = Refusal.OfFields(
             ("startsAt", StartsAt is null ? T["Events.StartMissing"] : FaultOf(StartsAt)),
@@ -42,8 +54,8 @@ public sealed record EventBody(
             ("place", place.Length > CoreTables.MaxEventPlace ? T["Events.PlaceTooLong", CoreTables.MaxEventPlace] : null),
             ("timeZone", zoneFault)
         );
-        if (refusal is not null)
-            return (null, refusal);
+        if ((refusal ?? wrongRepetition) is { } invalid)
+            return (null, invalid);
         var (start, end) = (Stored(StartsAt)!.Value, Stored(EndsAt));
         var state = Cancelled == true ? EventPlan.Cancelled : EventPlan.Planned;
         var plan = new EventPlan(
@@ -54,10 +66,55 @@ public sealed record EventBody(
             AllDay == true || zone == "UTC" ? "" : zone,
             place
         );
-        return plan.OverAt <= now && start != before?.StartsAt ? (null, Refusal.Invalid("startsAt", T["Events.InThePast"])) : (plan, null);
+        // Programs send back the next date that they have read. That does not begin the series anew.
+        if (before?.Repeats is { } rule && repeats == rule with { LastDate = repeats?.LastDate } && HasTimesOf(plan, before.Next(now)))
+            plan = plan with { StartsAt = before.StartsAt, EndsAt = before.EndsAt };
+        var isNewStart = repeats is null ? plan.StartsAt != before?.StartsAt : plan.Day != before?.Day;
+        if (plan.OverAt <= now && isNewStart)
+            return (null, Refusal.Invalid("startsAt", T["Events.InThePast"]));
+        plan = plan with { Repeats = repeats, CancelledDays = before?.CancelledDays ?? plan.CancelledDays };
+        return RefusalOf(plan) is { } unfit ? (null, unfit) : (plan with { UndatedDay = UndatedDayOf(plan, before, now) }, null);
 
         string? FaultOf(DateTimeOffset? time) =>
             time < now.AddYears(-MaxYears) || time > now.AddYears(MaxYears) ? T["Events.TooFar", MaxYears] : null;
+    }
+
+    private static bool HasTimesOf(EventPlan plan, EventPlan other) =>
+        (plan.StartsAt, plan.EndsAt, plan.IsAllDay, plan.Zone) == (other.StartsAt, other.EndsAt, other.IsAllDay, other.Zone);
+
+    /// <summary>Null if the repetition fits the first date.</summary>
+    private static Refusal? RefusalOf(EventPlan plan) =>
+        plan.Repeats is { } repeats
+            ? Refusal.OfFields(
+                ("endsAt", plan.EndsAt - plan.StartsAt >= repeats.Period ? T["Events.Overlaps"] : null),
+                ("repeats", repeats.Kind == Repetition.MonthlyLast && !Repetition.IsInLastWeek(plan.Day) ? T["Events.NotLastWeek"] : null),
+                ("lastDate", repeats.LastDate < plan.Day ? T["Events.LastDateFirst"] : null)
+            )
+            : null;
+
+    /// <summary>When an event begins to repeat, its answers stay with its day. If a coming one is also moved, they go to the first
+    /// date.</summary>
+    private static DateOnly? UndatedDayOf(EventPlan plan, EventPlan? before, DateTimeOffset now)
+    {
+        if (before?.UndatedDay is not null || plan.Repeats is null)
+            return before?.UndatedDay;
+        return before is not null && (before.OverAt <= now || plan.HasDate(before.Day)) ? before.Day : plan.Day;
+    }
+
+    /// <returns>Null and no refusal if it does not repeat.</returns>
+    private (Repetition? Repeats, Refusal? Refusal) ReadRepetition(Repetition? before)
+    {
+        var kind = Repeats ?? before?.Kind ?? (EveryWeeks is null ? null : Repetition.Weekly);
+        if (kind == Repetition.Never || (kind is null && string.IsNullOrEmpty(LastDate)))
+            return (null, null);
+        if (kind is null || !Repetition.Kinds.Contains(kind))
+            return (null, Refusal.Invalid("repeats", T["Events.RepeatsInvalid", string.Join(", ", Repetition.Kinds.Prepend(Repetition.Never))]));
+        var lastDate = LastDate is null ? before?.LastDate : Repetition.DayOf(LastDate);
+        if (lastDate is null && !string.IsNullOrEmpty(LastDate))
+            return (null, Refusal.Invalid("lastDate", T["Events.TimeInvalid"]));
+        return Repetition.Of(kind, EveryWeeks ?? before?.Weeks ?? 1, lastDate) is { } repeats
+            ? (repeats, null)
+            : (null, Refusal.Invalid("everyWeeks", T["Events.WeeksInvalid", CoreTables.MaxEventWeeks]));
     }
 
     /// <summary>Whole days or whole minutes, as in the form.</summary>

@@ -1,67 +1,143 @@
 using System.Globalization;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Features.Events;
 
-/// <summary>The HTML of an event. It has the time in the zone of the event, and events.js changes that to the reader's.</summary>
+/// <summary>What the card in a post shows of its event at present, to one reader.</summary>
+/// <param name="Answer">That of the reader; null for no buttons.</param>
+/// <param name="OffersCannot">All nodes know that answer.</param>
+/// <param name="Cancelled">The first coming dates that are cancelled.</param>
+public sealed record CardView(EventPlan Date, string? Answer, bool OffersCannot, EventPlan? Following, SequenceKey<EventPlan> Cancelled)
+{
+    /// <summary>The page of the event has the others.</summary>
+    private const int MaxCancelled = 3;
+
+    /// <summary>The card of the next date, without buttons.</summary>
+    public static CardView Of(EventPlan plan, DateTimeOffset now)
+    {
+        var date = plan.Next(now);
+        var later = plan.State == EventPlan.Planned ? plan.DatesSince(date.OverAt) : [];
+        var cancelled = plan.CancelledSince(now).Where(other => other != date).Take(MaxCancelled);
+        return new(date, null, false, later.FirstOrDefault(other => !other.IsCancelled), new([.. cancelled]));
+    }
+}
+
+/// <summary>The HTML of one date of an event. It has the time in the event's zone, and events.js changes that to the reader's.</summary>
 public static class EventCard
 {
-    public static string LabelOf(string answer) => answer == Attendance.Going ? T["Events.Going"] : T["Events.Maybe"];
+    public static string LabelOf(string answer) =>
+        answer switch
+        {
+            Attendance.Going => T["Events.Going"],
+            Attendance.Maybe => T["Events.Maybe"],
+            _ => T["Events.Cannot"],
+        };
 
-    /// <summary>The card without its buttons.</summary>
+    /// <summary>Such as "12 going, 3 maybe".</summary>
+    public static string TextOf(AnswerCounts counts) =>
+        T.Count("Events.CountGoing", counts.Going)
+        + (counts.Maybe > 0 ? $", {T["Events.CountMaybe", counts.Maybe]}" : "")
+        + (counts.Cannot > 0 ? $", {T["Events.CountCannot", counts.Cannot]}" : "");
+
+    /// <summary>The end of an address that names this date; empty if the event has no other.</summary>
+    public static string QueryOf(EventPlan plan, EventPlan date) => plan.Repeats is null ? "" : $"?date={Repetition.TextOf(date.Day)}";
+
+    /// <summary>The card without its buttons and other dates.</summary>
     public static string HtmlOf(ListedEvent listed, bool withTitle)
     {
         var html = new HtmlBuilder();
-        Add(html, listed.Post, listed.Event, null, withTitle ? listed.Topic.Title : null);
+        Add(html, listed.Post, listed.Event, new(listed.Date, null, false, null, new([])), withTitle ? listed.Topic.Title : null);
         return html.Take();
     }
 
-    /// <param name="answer">That of the reader; null for no buttons.</param>
-    public static void Add(HtmlBuilder html, PostView post, PostEvent shown, string? answer, string? title = null)
+    /// <summary>The day of a date as an element.</summary>
+    public static string DayOf(EventPlan date)
     {
-        var (plan, address) = (shown.Plan, $"/p/{post.Id}/event");
-        var day = plan.Local(plan.StartsAt);
-        html.Add($"<event-card class=\"{plan.State}\" data-start=\"{Times.Iso(plan.StartsAt)}\"");
-        html.AddAttribute("data-end", plan.EndsAt is { } end ? Times.Iso(end) : null).AddAttribute("data-days", plan.IsAllDay ? "" : null);
-        html.Add($"><div class=\"event-day\" aria-hidden=\"true\"><span>{day.ToString("MMM", CultureInfo.CurrentCulture)}</span>");
+        var html = new HtmlBuilder();
+        AddDay(html, date, T["Format.Date"]);
+        return html.Take();
+    }
+
+    public static void Add(HtmlBuilder html, PostView post, PostEvent shown, CardView view, string? title = null)
+    {
+        var (plan, date, address) = (shown.Plan, view.Date, $"/p/{post.Id}/event");
+        var (day, page) = (date.Local(date.StartsAt), address + QueryOf(plan, date));
+        html.Add($"<event-card class=\"{date.State}\" data-start=\"{Times.Iso(date.StartsAt)}\"");
+        html.AddAttribute("data-end", date.EndsAt is { } end ? Times.Iso(end) : null).AddAttribute("data-days", date.IsAllDay ? "" : null);
+        html.Add($"><div class=\"event-day\"><span>{day.ToString("MMM", CultureInfo.CurrentCulture)}</span> ");
         html.Add($"<b>{day.Day}</b></div><div class=\"event-facts\">");
+        // The post shows only the next date.
         if (title is not null)
-            html.Add($"<a class=\"title\" href=\"{post.Address}\" dir=\"auto\">{title}</a>");
-        html.Add($"<p><b class=\"event-time\" title=\"{plan.When()}\">{plan.When()}</b>");
-        if (plan.IsCancelled)
+            html.Add($"<a class=\"title\" href=\"{(plan.Repeats is null ? post.Address : page)}\" dir=\"auto\">{title}</a>");
+        html.Add($"<p><b class=\"event-time\" title=\"{date.When()}\">{Repetition.WeekdayOf(date.Day)}, {date.When()}</b>");
+        if (date.IsCancelled)
             html.Add($" <span class=\"badge\">{T["Events.Cancelled"]}</span>");
-        html.Add($"</p><p class=\"meta\">");
-        if (plan.Place.Length > 0)
-            html.Add($"<bdi>{plan.Place}</bdi> · ");
-        html.Add($"<a rel=\"nofollow\" href=\"{address}\">{T.Count("Events.CountGoing", shown.Going)}");
-        if (shown.Maybe > 0)
-            html.Add($", {T["Events.CountMaybe", shown.Maybe]}");
-        html.Add($"</a> · <a rel=\"nofollow\" href=\"{address}.ics\">{T["Events.ToCalendar"]}</a></p></div>");
-        if (answer is not null)
-            AddButtons(html, address, answer);
+        html.Add($"</p>");
+        AddPlaceAndSeries(html, address, plan, view);
+        html.Add($"<p class=\"meta\"><a rel=\"nofollow\" href=\"{page}\">{TextOf(shown.CountsOn(date.Day))}</a> · ");
+        var file = title is null ? $"{address}.ics" : $"{address}.ics{QueryOf(plan, date)}";
+        html.Add($"<a rel=\"nofollow\" href=\"{file}\">{T["Events.ToCalendar"]}</a></p></div>");
+        if (view.Answer is not null)
+            AddButtons(html, page, view);
         html.Add($"</event-card>");
     }
 
-    public static void AddBadge(HtmlBuilder html, EventPlan plan)
+    public static void AddBadge(HtmlBuilder html, EventPlan date)
     {
-        var day = Times.Date(plan.Local(plan.StartsAt));
-        if (plan.IsCancelled || plan.IsAllDay)
-            html.Add($"<span class=\"badge\">{(plan.IsCancelled ? T["Events.Cancelled"] : day)}</span>");
+        if (date.IsCancelled)
+            html.Add($"<span class=\"badge\">{T["Events.Cancelled"]}</span>");
         else
-            html.Add($"<time class=\"badge\" datetime=\"{Times.Iso(plan.StartsAt)}\" data-format=\"{T["Format.Date"]}\">{day}</time>");
+            AddDay(html, date, T["Format.Date"], "badge");
+    }
+
+    private static void AddDay(HtmlBuilder html, EventPlan date, string format, string? style = null)
+    {
+        var day = date.Local(date.StartsAt).ToString(format, CultureInfo.CurrentCulture);
+        if (date.IsAllDay)
+            html.Add($"<span").AddAttribute("class", style).Add($">{day}</span>");
+        else
+        {
+            html.Add($"<time").AddAttribute("class", style);
+            html.Add($" datetime=\"{Times.Iso(date.StartsAt)}\" data-format=\"{format}\">{day}</time>");
+        }
+    }
+
+    private static void AddPlaceAndSeries(HtmlBuilder html, string address, EventPlan plan, CardView view)
+    {
+        if (plan is { Place: "", Repeats: null })
+            return;
+        html.Add($"<p class=\"meta\">");
+        if (plan.Place.Length > 0)
+            html.Add($"<bdi>{plan.Place}</bdi>{(plan.Repeats is null ? "" : " · ")}");
+        html.Add($"{plan.Repeats?.InWords(plan.Day)}");
+        if (view.Following is { } following)
+            AddDates(T["Events.Following"], [following]);
+        AddDates(T["Events.CancelledDates"], view.Cancelled.Items);
+        html.Add($"</p>");
+
+        void AddDates(string label, EventPlan[] dates)
+        {
+            foreach (var (index, date) in dates.Index())
+            {
+                html.Add($"{(index == 0 ? $" · {label}" : ",")} <a rel=\"nofollow\" href=\"{address}{QueryOf(plan, date)}\">");
+                AddDay(html, date, T["Format.Day"]);
+                html.Add($"</a>");
+            }
+        }
     }
 
     /// <summary>board.js posts data-answer, and shows the changed post. Without scripts, the link leads to a form.</summary>
-    private static void AddButtons(HtmlBuilder html, string address, string own)
+    private static void AddButtons(HtmlBuilder html, string page, CardView view)
     {
         html.Add($"<p class=\"event-answers\">");
-        foreach (var answer in (string[])[Attendance.Going, Attendance.Maybe])
+        foreach (var answer in Attendance.Answers.Where(answer => view.OffersCannot || answer != Attendance.Cannot))
         {
-            html.Add($"<a class=\"button quiet\" rel=\"nofollow\" href=\"{address}#{answer}\" data-send=\"{address}\" ");
-            if (answer == own)
-                html.Add($"data-answer=\"{Attendance.None}\" aria-current=\"true\" title=\"{T["Events.Withdraw"]}\">✓ ");
+            html.Add($"<a class=\"button quiet\" rel=\"nofollow\" href=\"{page}#{answer}\" data-send=\"{page}\" ");
+            if (answer == view.Answer)
+                html.Add($"data-answer=\"{Attendance.None}\" aria-current=\"true\" title=\"{T["Events.Withdraw"]}\">");
             else
                 html.Add($"data-answer=\"{answer}\">");
             html.Add($"{LabelOf(answer)}</a>");

@@ -5,10 +5,14 @@ using static Connect.BoardWeb.Api.ApiResponses;
 
 namespace Connect.BoardWeb.Features.Events;
 
-/// <summary>The event of a post.</summary>
+/// <summary>The event of a post, on one date: the next one, unless the call or the list names another.</summary>
 /// <param name="AllDay">Only the dates count, and <paramref name="EndsAt"/> is the last day.</param>
 /// <param name="TimeZone">The zone in which it was entered; empty for UTC.</param>
+/// <param name="Cancelled">This date does not take place.</param>
 /// <param name="Going">The number of people.</param>
+/// <param name="Date">The day on which this date starts, in the zone of the event.</param>
+/// <param name="Repeats"><c>never</c>, <c>weekly</c>, <c>monthly</c>, <c>monthly-weekday</c> or <c>monthly-last</c>.</param>
+/// <param name="CancelledDates">The coming dates of a series that were cancelled one by one.</param>
 public sealed record PostEventItem(
     DateTimeOffset StartsAt,
     DateTimeOffset? EndsAt,
@@ -17,24 +21,57 @@ public sealed record PostEventItem(
     string Place,
     bool Cancelled,
     int Going,
-    int Maybe
+    int Maybe,
+    int Cannot,
+    DateOnly Date,
+    string Repeats,
+    int? EveryWeeks,
+    DateOnly FirstDate,
+    DateOnly? LastDate,
+    IReadOnlyList<DateOnly> CancelledDates
 )
 {
-    internal static PostEventItem? Of(PostEvent? shown) =>
-        shown is { Plan: { IsShown: true } plan }
-            ? new(plan.StartsAt, plan.EndsAt, plan.IsAllDay, plan.Zone, plan.Place, plan.IsCancelled, shown.Going, shown.Maybe)
-            : null;
+    internal static PostEventItem Of(PostEvent shown, EventPlan date, DateTimeOffset now)
+    {
+        var (plan, counts) = (shown.Plan, shown.CountsOn(date.Day));
+        return new(
+            date.StartsAt,
+            date.EndsAt,
+            plan.IsAllDay,
+            plan.Zone,
+            plan.Place,
+            date.IsCancelled,
+            counts.Going,
+            counts.Maybe,
+            counts.Cannot,
+            date.Day,
+            plan.Repeats?.Kind ?? Repetition.Never,
+            plan.Repeats is { Kind: Repetition.Weekly } weekly ? weekly.Weeks : null,
+            plan.Day,
+            plan.Repeats?.LastDate,
+            [.. plan.CancelledSince(now).Select(cancelled => cancelled.Day)]
+        );
+    }
 }
 
 /// <param name="Answer">Your own: <c>going</c>, <c>maybe</c> or null.</param>
-public sealed record ListedEventItem(Guid PostId, Guid Topic, string Title, PostEventItem Event, string? Answer)
+/// <param name="Cannot">You have said that you cannot come. Then <paramref name="Answer"/> is null.</param>
+public sealed record ListedEventItem(Guid PostId, Guid Topic, string Title, PostEventItem Event, string? Answer, bool Cannot)
 {
-    internal static ListedEventItem Of(ListedEvent listed) =>
-        new(listed.Post.Id, listed.Topic.Id, listed.Topic.Title, PostEventItem.Of(listed.Event)!, listed.Answer);
+    internal static ListedEventItem Of(ListedEvent listed, DateTimeOffset now)
+    {
+        var (item, cannot) = (PostEventItem.Of(listed.Event, listed.Date, now), listed.Answer == Attendance.Cannot);
+        return new(listed.Post.Id, listed.Topic.Id, listed.Topic.Title, item, cannot ? null : listed.Answer, cannot);
+    }
 }
 
-/// <param name="Answer"><c>going</c> or <c>maybe</c>.</param>
-public sealed record EventAnswerBody(string? Answer);
+/// <param name="Answer"><c>going</c>, <c>maybe</c> or <c>cannot</c>.</param>
+/// <param name="Date">Such as <c>2030-05-08</c>. Without it, the next date that takes place.</param>
+public sealed record EventAnswerBody(string? Answer, DateOnly? Date = null);
+
+/// <param name="Date">A date of a series, such as <c>2030-05-08</c>.</param>
+/// <param name="Cancelled">False takes the cancellation back.</param>
+public sealed record EventDateBody(DateOnly? Date, bool? Cancelled);
 
 /// <param name="Event">The event afterwards; null if it was removed.</param>
 public sealed record EventChanged(Guid PostId, PostEventItem? Event, string Node, int Copies);
@@ -43,24 +80,27 @@ internal static class EventEndpoints
 {
     public static void Map(RouteGroupBuilder api)
     {
-        api.MapGet("/events", ListAsync).Returns<Listing<ListedEventItem>>(422).WithSummary("List the coming events, earliest first");
+        api.MapGet("/events", ListAsync).Returns<Listing<ListedEventItem>>(422).WithSummary("List the coming dates, earliest first");
         var post = api.MapGroup("/posts/{id:guid}");
         post.MapGet("/event", ReadAsync).Returns<ListedEventItem>(404).WithSummary("Read the event of a post, with your answer");
         post.MapPut("/event", SaveAsync).Changes<EventChanged>(403, 404, 422).WithSummary("Add an event to a first post, or change it");
         post.MapDelete("/event", RemoveAsync).Changes<EventChanged>(403, 404).WithSummary("Remove an event");
-        post.MapPut("/event/answer", AnswerAsync).Changes<EventChanged>(403, 404, 409, 422).WithSummary("Say that you go, or may go");
+        post.MapPut("/event/date", SetDateAsync).Changes<EventChanged>(403, 404, 409, 422).WithSummary("Cancel one date, or restore it");
+        post.MapPut("/event/answer", AnswerAsync).Changes<EventChanged>(403, 404, 409, 422).WithSummary("Say whether you go");
         post.MapDelete("/event/answer", WithdrawAsync).Changes<EventChanged>(403, 404).WithSummary("Withdraw your answer to an event");
         post.MapGet("/event/answers", PeopleAsync).Returns<Listing<AttendeeItem>>(404, 422).WithSummary("List who goes, latest first");
     }
 
     /// <summary>Adds the field <c>event</c> to the posts that have one.</summary>
-    public static void AddField(JsonTypeInfo type)
+    public static void AddField(JsonTypeInfo type, TimeProvider time)
     {
         if (type.Type != typeof(PostItem))
             return;
         var field = type.CreateJsonPropertyInfo(typeof(PostEventItem), EventField.Field);
         field.Get = item =>
-            item is PostItem { Deleted: false } post ? PostEventItem.Of(post.Details.OfType<PostEvent>().FirstOrDefault()) : null;
+            item is PostItem { Deleted: false } post && post.Details.OfType<PostEvent>().FirstOrDefault() is { Plan.IsShown: true } shown
+                ? PostEventItem.Of(shown, shown.Plan.Next(time.GetUtcNow()), time.GetUtcNow())
+                : null;
         field.ShouldSerialize = (_, value) => value is not null;
         type.Properties.Add(field);
     }
@@ -70,22 +110,32 @@ internal static class EventEndpoints
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
         var (found, next) = await events.PageAsync(call.User, new(time.GetUtcNow(), mine == true, count, cursor), call.Cancel);
-        return Listed(found.Select(ListedEventItem.Of), next?.ToString());
+        return Listed(found.Select(listed => ListedEventItem.Of(listed, time.GetUtcNow())), next?.ToString());
     }
 
-    private static async Task<IResult> ReadAsync(Guid id, ApiCall call, EventReader events) =>
-        await events.FindAsync(id, call.User, call.Cancel) is { } found
-            ? Results.Ok(ListedEventItem.Of(found))
-            : call.Refused(EventWriter.NoEvent);
+    private static Task<IResult> ReadAsync(Guid id, DateOnly? date, ApiCall call, TimeProvider time) =>
+        WithDateAsync(id, date, call, found => Task.FromResult(Results.Ok(ListedEventItem.Of(found, time.GetUtcNow()))));
 
-    private static async Task<IResult> PeopleAsync(Guid id, string? after, int? limit, ApiCall call, EventReader events, Attendance people)
+    private static async Task<IResult> PeopleAsync(
+        Guid id,
+        string? after,
+        int? limit,
+        DateOnly? date,
+        bool? cannot,
+        ApiCall call,
+        Attendance people
+    )
     {
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
-        if (await events.FindAsync(id, call.User, call.Cancel) is not { } found)
-            return call.Refused(EventWriter.NoEvent);
-        var (items, next) = await people.PageAsync(found.Post, call.User, cursor, count, call.Cancel);
-        return Listed(items, next?.ToString());
+        string[] answers = cannot == true ? [Attendance.Cannot] : [Attendance.Going, Attendance.Maybe];
+        return await WithDateAsync(id, date, call, PageAsync);
+
+        async Task<IResult> PageAsync(ListedEvent found)
+        {
+            var (items, next) = await people.PageAsync(found, answers, call.User, cursor, count, call.Cancel);
+            return Listed(items, next?.ToString());
+        }
     }
 
     private static async Task<IResult> SaveAsync(Guid id, EventBody body, ApiCall call, PostReader posts, EventWriter writer) =>
@@ -98,18 +148,39 @@ internal static class EventEndpoints
             ? await ChangedAsync(id, call, await writer.SetStateAsync(call.User, post, EventPlan.Removed, call.Cancel))
             : NoPost();
 
-    private static async Task<IResult> AnswerAsync(Guid id, EventAnswerBody body, ApiCall call, EventReader events, EventWriter writer) =>
-        await events.FindAsync(id, call.User, call.Cancel) is { } found
-            ? await ChangedAsync(id, call, await writer.AnswerAsync(call.User, found, body.Answer, call.Cancel))
-            : call.Refused(EventWriter.NoEvent);
-
-    private static Task<IResult> WithdrawAsync(Guid id, ApiCall call, EventReader events, EventWriter writer) =>
-        AnswerAsync(id, new(Attendance.None), call, events, writer);
-
-    private static async Task<IResult> ChangedAsync(Guid id, ApiCall call, Outcome outcome)
+    private static async Task<IResult> SetDateAsync(Guid id, EventDateBody body, ApiCall call, PostReader posts, EventWriter writer)
     {
-        var events = call.Http.RequestServices.GetRequiredService<EventReader>();
-        var now = outcome.Result is null ? null : await events.FindAsync(id, call.User, call.Cancel);
-        return call.Done(outcome, $"/p/{id}/event", result => new EventChanged(id, PostEventItem.Of(now?.Event), call.Node, result.Copies));
+        if (await posts.FindAsync(id, call.User, call.Cancel) is not { } post)
+            return NoPost();
+        if (await writer.WhyNotChangeAsync(call.User, post, ends: true, call.Cancel) is { } why)
+            return call.Refused(Refusal.Forbidden(why));
+        return body is ({ } date, { } cancelled)
+            ? await ChangedAsync(id, call, await writer.SetDateAsync(call.User, post, date, cancelled, call.Cancel), date)
+            : call.Refused(Refusal.Invalid(body.Date is null ? "date" : "cancelled", T["Events.DateMissing"]));
+    }
+
+    private static Task<IResult> AnswerAsync(Guid id, EventAnswerBody body, ApiCall call, EventWriter writer) =>
+        WithDateAsync(id, body.Date, call, async found =>
+            await ChangedAsync(id, call, await writer.AnswerAsync(call.User, found, body.Answer, call.Cancel), found.Date.Day)
+        );
+
+    private static Task<IResult> WithdrawAsync(Guid id, DateOnly? date, ApiCall call, EventWriter writer) =>
+        AnswerAsync(id, new(Attendance.None, date), call, writer);
+
+    /// <param name="date">Null for the next one.</param>
+    private static async Task<IResult> WithDateAsync(Guid id, DateOnly? date, ApiCall call, Func<ListedEvent, Task<IResult>> use)
+    {
+        if (await call.Http.RequestServices.GetRequiredService<EventReader>().FindAsync(id, call.User, call.Cancel) is not { } next)
+            return call.Refused(EventWriter.NoEvent);
+        return next.On(date) is { } found ? await use(found) : call.Refused(EventWriter.NoDate);
+    }
+
+    private static async Task<IResult> ChangedAsync(Guid id, ApiCall call, Outcome outcome, DateOnly? date = null)
+    {
+        var services = call.Http.RequestServices;
+        var next = outcome.Result is null ? null : await services.GetRequiredService<EventReader>().FindAsync(id, call.User, call.Cancel);
+        var now = services.GetRequiredService<TimeProvider>().GetUtcNow();
+        var item = (next?.On(date) ?? next) is { } found ? PostEventItem.Of(found.Event, found.Date, now) : null;
+        return call.Done(outcome, $"/p/{id}/event", result => new EventChanged(id, item, call.Node, result.Copies));
     }
 }

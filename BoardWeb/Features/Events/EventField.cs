@@ -23,8 +23,12 @@ internal sealed class EventField(TimeProvider time) : ITopicField
     }
 
     private static TopicAddition AdditionOf(EventPlan plan) =>
-        new(CoreTables.TopicEvent.Step, EventTable.TextOf(plan), ids =>
-            [plan.ToRow(ids.Next(), ids.Post, ids.Author), new NewRestriction(ids.Next(), RestrictionKind.Events)]
+        new((plan.IsDated ? CoreTables.EventSeries : CoreTables.TopicEvent).Step, EventTable.TextOf(plan), ids =>
+            [
+                .. SeriesTables.Rows(ids.Next, ids.Post, ids.Author, plan, null),
+                plan.ToRow(ids.Next(), ids.Post, ids.Author),
+                new NewRestriction(ids.Next(), RestrictionKind.Events),
+            ]
         )
         {
             Text = plan.Place,

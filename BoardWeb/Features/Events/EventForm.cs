@@ -10,7 +10,14 @@ public sealed record EventForm(string Day, string Start, string LastDay, string 
 {
     private static readonly string[] TimeFormats = ["yyyy-M-d H:mm", "yyyy-M-d H:mm:ss", "yyyy-M-d"];
 
-    public bool IsFilledIn => (Day + Start + LastDay + End + Place).Length > 0;
+    /// <summary>One of <see cref="Repetition.Kinds"/>, or empty for never. Null if the form had no such field.</summary>
+    public string? Repeats { get; init; }
+
+    public string Weeks { get; init; } = "";
+
+    public string LastDate { get; init; } = "";
+
+    public bool IsFilledIn => (Day + Start + LastDay + End + Place + Repeats).Length > 0;
 
     public static EventForm Of(IFormCollection form)
     {
@@ -21,7 +28,12 @@ public sealed record EventForm(string Day, string Start, string LastDay, string 
             Typed("EventEnd"),
             Typed("EventZone"),
             Typed("EventPlace")
-        );
+        )
+        {
+            Repeats = form.ContainsKey("EventRepeats") ? Typed("EventRepeats") : null,
+            Weeks = Typed("EventWeeks"),
+            LastDate = Typed("EventLastDate"),
+        };
 
         string Typed(string name) => $"{form[name]}".Trim();
     }
@@ -30,7 +42,12 @@ public sealed record EventForm(string Day, string Start, string LastDay, string 
     {
         var (first, last) = (Times.Day(plan.Local(plan.StartsAt)), Times.Day(plan.Local(plan.EndsAt ?? plan.StartsAt)));
         var zone = plan.IsAllDay ? "" : plan.KnownZone.Id;
-        return new(first, ClockOf(plan.StartsAt), last == first ? "" : last, ClockOf(plan.EndsAt), zone, plan.Place);
+        return new(first, ClockOf(plan.StartsAt), last == first ? "" : last, ClockOf(plan.EndsAt), zone, plan.Place)
+        {
+            Repeats = plan.Repeats?.Kind ?? "",
+            Weeks = plan.Repeats?.Weeks.ToString(CultureInfo.InvariantCulture) ?? "",
+            LastDate = Repetition.TextOf(plan.Repeats?.LastDate),
+        };
 
         string ClockOf(DateTimeOffset? time) => time is null || plan.IsAllDay ? "" : Times.Clock(plan.Local(time.Value));
     }
@@ -52,8 +69,8 @@ public sealed record EventForm(string Day, string Start, string LastDay, string 
         if (LastDay.Length == 0 && end < start)
             end = end.AddDays(1);
         var zone = TimeZones.Find(name) ?? TimeZoneInfo.Utc;
-        return (MomentOf(start, zone), MomentOf(end, zone)) is ({ } first, { } last)
-            ? (new(first, last, Place, isAllDay, name), null)
+        return (EventPlan.MomentOf(start, zone), EventPlan.MomentOf(end, zone)) is ({ } first, { } last)
+            ? (WithRepetition(new(first, last, Place, isAllDay, name)), null)
             : Invalid(T["Events.TimeSkipped", name]);
 
         static (EventBody?, Refusal?) Invalid(string why) => (null, Refusal.Invalid("startsAt", why));
@@ -65,11 +82,12 @@ public sealed record EventForm(string Day, string Start, string LastDay, string 
             ? time
             : null;
 
-    /// <summary>The first moment at which the clocks show this time; null if they skip it.</summary>
-    private static DateTimeOffset? MomentOf(DateTime local, TimeZoneInfo zone)
+    private EventBody WithRepetition(EventBody body)
     {
-        var near = new DateTimeOffset(local, TimeSpan.Zero);
-        DateTimeOffset[] moments = [new(local, zone.GetUtcOffset(near.AddDays(-1))), new(local, zone.GetUtcOffset(near.AddDays(1)))];
-        return moments.Where(moment => zone.GetUtcOffset(moment) == moment.Offset).Min(moment => (DateTimeOffset?)moment);
+        if (Repeats is null)
+            return body;
+        // What is no number becomes 0, which is refused.
+        _ = int.TryParse(Weeks.Length == 0 ? "1" : Weeks, CultureInfo.InvariantCulture, out var weeks);
+        return body with { Repeats = Repeats.Length == 0 ? Repetition.Never : Repeats, EveryWeeks = weeks, LastDate = LastDate };
     }
 }

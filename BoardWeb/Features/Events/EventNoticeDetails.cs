@@ -7,7 +7,7 @@ using Connect.BoardWeb.Reading.Notifications;
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>Adds the title, the time and the place to notifications, as far as the reader can see them now.</summary>
-internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, MovedPlaces moved) : INoticeDetails
+internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, MovedPlaces moved, TimeProvider time) : INoticeDetails
 {
     public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
     {
@@ -24,15 +24,19 @@ internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, M
         {
             if (!found.TryGetValue(PostOf(item) ?? Guid.Empty, out var post) || places.Find(t => t.Id == post.Topic) is not { } topic)
                 return item;
-            // Another event can have followed the cancelled one.
-            var text =
-                PostEvent.Of(post) is { } shown && (shown.Plan.IsCancelled || item.Notice != EventNotices.Cancelled)
-                    ? $"{item.Notice!.Text()}: {shown.Plan.WhenAndWhere()}"
-                    : null;
-            return item with { Title = topic.Title, Details = text };
+            var words = PostEvent.Of(post) is { } shown ? WordsOf(item, shown.Plan) : null;
+            return item with { Title = topic.Title, Details = words is null ? null : $"{item.Notice!.Text()}: {words}" };
         }
     }
 
     private static Guid? PostOf(Notification item) =>
-        item.Kind.StartsWith("event-", StringComparison.Ordinal) && Guid.TryParse(item.Item, out var post) ? post : null;
+        item.Kind.StartsWith("event-", StringComparison.Ordinal) ? EventNotices.SubjectOf(item.Item)?.Post : null;
+
+    /// <summary>Null if another event has followed the cancelled one.</summary>
+    private string? WordsOf(Notification item, EventPlan plan)
+    {
+        if (EventNotices.SubjectOf(item.Item)?.Day is { } day)
+            return plan.On(day).WhenAndWhere();
+        return plan.IsCancelled || item.Notice != EventNotices.Cancelled ? plan.InWords(time.GetUtcNow()) : null;
+    }
 }

@@ -16,7 +16,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Events;
 
-/// <summary>Reminds the people who go or may go, and tells them of changes. All nodes compute the same cause for a notification, and
+/// <summary>Writes the <see cref="DueNotices"/> of all events. All nodes compute the same cause for a notification, and
 /// readers show each cause once. So it does no harm if both sides of a partition write it.</summary>
 internal sealed class EventNotices(
     EventDirectory events,
@@ -40,48 +40,53 @@ internal sealed class EventNotices(
     public static readonly NoticeKind Changed = Reminder with { Name = "event-edit", Text = () => T["Events.WasChanged"] },
         Cancelled = Reminder with { Name = "event-off", Text = () => T["Events.WasCancelled"] };
 
+    /// <summary>These are about one date of a series. Programs that know only the others must not take them for the whole event.</summary>
+    public static readonly NoticeKind DateReminder = Reminder with { Name = "event-next" },
+        DateCancelled = Reminder with { Name = "event-skip", Text = () => T["Events.DateWasCancelled"] },
+        DateRestored = Reminder with { Name = "event-back", Text = () => T["Events.DateWasRestored"] };
+
     /// <summary>The number of notifications in one query and one transaction.</summary>
     private const int AtOnce = 200;
 
-    /// <summary>Several corrections in a row cause one notification.</summary>
-    private static readonly TimeSpan AfterChange = TimeSpan.FromMinutes(5);
-
-    /// <summary>The time from a reminder to the start. The second is for people who answered after the first.</summary>
-    private static readonly TimeSpan Early = TimeSpan.FromHours(24),
-        Late = TimeSpan.FromHours(1);
+    /// <summary>A change can end a series at once. Those who answered for later dates are told within this time.</summary>
+    private static readonly TimeSpan AfterEnd = TimeSpan.FromDays(7);
 
     /// <summary>The events whose people have been told, with the version of their answers.</summary>
     private HashSet<(StoredEvent Event, long Answers)> _told = [];
 
     public IEnumerable<Job> Jobs => [Job.Every("event reminders", TimeSpan.FromMinutes(1), RunAsync)];
 
-    private static string AddressOf(Guid account, string post) => Guid.TryParse(post, out var id) ? $"/p/{id}/event" : "/events";
+    /// <summary>Reads the item of a notification: its post, and for one date of a series a space and the day.</summary>
+    public static (Guid Post, DateOnly? Day)? SubjectOf(string? item) =>
+        item?.Split(' ') is [var first, ..] parts && Guid.TryParse(first, out var post)
+            ? (post, Repetition.DayOf(parts.ElementAtOrDefault(1)))
+            : null;
 
-    /// <summary>What one person gets, and from when.</summary>
-    private static IEnumerable<(NoticeKind Kind, DateTimeOffset Cause)> DueFor(StoredAnswer answer, StoredEvent stored, DateTimeOffset now)
-    {
-        var (plan, changed) = (stored.Plan, Uuid7.TimeOf(stored.Id));
-        if (RowOrder.IsAfter(stored.Id, answer.Id) && stored.By != answer.Account && changed + AfterChange <= now)
-            yield return (plan.State == EventPlan.Planned ? Changed : Cancelled, changed);
-        var answered = Uuid7.TimeOf(answer.Id);
-        var due = plan.StartsAt - (answered < plan.StartsAt - Early ? Early : Late);
-        if (plan.State == EventPlan.Planned && answered < due && due <= now && now < plan.StartsAt)
-            yield return (Reminder, plan.StartsAt - Early);
-    }
+    private static string ItemOf(Guid post, DateOnly? day) => day is null ? $"{post}" : $"{post:N} {Repetition.TextOf(day)}";
+
+    private static string AddressOf(Guid account, string item) =>
+        SubjectOf(item) switch
+        {
+            null => "/events",
+            (var post, null) => $"/p/{post}/event",
+            var (post, day) => $"/p/{post}/event?date={Repetition.TextOf(day)}",
+        };
 
     private async Task RunAsync(CancellationToken cancel)
     {
+        events.Turn();
         if (!sender.IsThisNode || writes.WhyNotWritable(CoreTables.TopicEvent.Step) is not null)
             return;
         var (now, told) = (time.GetUtcNow(), new HashSet<(StoredEvent, long)>());
+        var recent = events.Since(now).Union(events.Dated.Where(each => now < Uuid7.TimeOf(each.Id) + AfterEnd));
         // People also learn of a cancellation if the post was deleted afterwards.
-        foreach (var stored in events.Since(now).Where(each => each.IsPublic || each.Plan.State != EventPlan.Planned))
+        foreach (var stored in recent.Where(each => each.IsPublic || each.Plan.State != EventPlan.Planned || each.Plan.CancelledSince(now).Any()))
         {
             var version = (stored, attendance.VersionOf(stored.Post));
             if (!stored.IsPublic && !_told.Contains(version))
-                await CarryEndAsync(stored, cancel);
-            var isSettled = Uuid7.TimeOf(stored.Id) + AfterChange <= now;
-            if ((isSettled && !_told.Contains(version)) || (now < stored.Plan.StartsAt && stored.Plan.StartsAt - Early <= now))
+                await CarryAsync(stored, cancel);
+            var isSettled = Uuid7.TimeOf(stored.LastChange) + DueNotices.AfterChange <= now;
+            if ((isSettled && !_told.Contains(version)) || DueNotices.MayRemind(stored.Plan, now))
                 await NotifyAsync(stored, now, cancel);
             if (isSettled)
                 told.Add(version);
@@ -90,37 +95,54 @@ internal sealed class EventNotices(
     }
 
     /// <summary>A node can cancel an event while another one moves its post. Only the state follows, so no words get new readers.</summary>
-    private async Task CarryEndAsync(StoredEvent ended, CancellationToken cancel)
+    private async Task CarryAsync(StoredEvent ended, CancellationToken cancel)
     {
         if (
-            await moved.FindShownAsync(ended.Post, Viewer.Staff, cancel) is { } copy
-            && PostEvent.Of(copy) is { Plan: { State: EventPlan.Planned } plan } there
-            && RowOrder.IsAfter(ended.Id, there.Version)
+            await moved.FindShownAsync(ended.Post, Viewer.Staff, cancel) is not { } copy
+            || PostEvent.Of(copy) is not { Plan: { State: EventPlan.Planned } plan } there
         )
+            return;
+        if (ended.Plan.State != EventPlan.Planned && RowOrder.IsAfter(ended.Id, there.Version))
         {
             var carried = ended.Plan.IsCancelled ? plan with { State = EventPlan.Cancelled } : plan.AsRemoved();
             await writes.WriteAsync(new(next => [carried.ToRow(next(), copy.Id, Guid.Empty)]) { After = ended.Id });
         }
+        var days = ended.Plan.CancelledDays.Items.Except(plan.CancelledDays.Items).Where(plan.HasDate).ToList();
+        if (days.Count == 0)
+            return;
+        var changes = await database.ReadAsync(c => SeriesTables.Changes(c, feed, [ended.Post, copy.Id]), cancel);
+        // A later change of the date at the new place counts.
+        days.RemoveAll(day => changes.FindLast(change => change.Day == day)?.Post != ended.Post);
+        if (days.Count > 0)
+            await writes.WriteAsync(
+                new(next => days.ConvertAll(day => new DateChange(next(), copy.Id, Guid.Empty, day, IsCancelled: true).ToRow()))
+                {
+                    After = ended.LastChange,
+                }
+            );
     }
 
     /// <summary>The row that ended the event. Changing or removing a cancelled one is no second cancellation.</summary>
     private static StoredEvent? EndOf(List<StoredEvent> rows) =>
         rows.ElementAtOrDefault(rows.FindLastIndex(row => row.Plan.State == EventPlan.Planned) + 1);
 
-    /// <summary>Each answer with its event. People must learn of a removal also if another event has followed at once.</summary>
-    private List<(StoredAnswer Answer, StoredEvent Event)> AnswersTo(DbConnection connection, StoredEvent stored, DateTimeOffset now)
+    /// <summary>People must learn of a removal also if another event has followed at once.</summary>
+    private List<DueNotice> ReadDue(DbConnection connection, StoredEvent stored, DateTimeOffset now)
     {
-        var rows = EventTable.History(connection, stored.Post);
+        var rows = EventTable.History(connection, feed, stored.Post);
         var present = stored.Plan.State == EventPlan.Planned ? stored : EndOf(rows) ?? stored;
-        var answers = attendance.Of(connection, [stored.Post]).ConvertAll(answer => (answer, present));
+        var changes = SeriesTables.Changes(connection, feed, stored.Plan.Repeats is null ? [] : [stored.Post]);
+        var due = Attendance
+            .Counting(attendance.Of(connection, [stored.Post]), present.Plan)
+            .SelectMany(answer => DueNotices.For(answer, present, changes, now))
+            .Where(notice => stored.IsPublic || notice.Kind == Cancelled || notice.Kind == DateCancelled)
+            .ToList();
         var rounds = AnswerRounds.OfEvents.Read(connection, feed, [stored.Post]);
-        foreach (var answer in rounds.Count > 0 ? attendance.OfEarlierRounds(connection, stored.Post) : [])
-        {
-            var next = rounds.Find(round => RowOrder.IsAfter(round.Id, answer.Id));
-            if (EndOf(rows.FindAll(row => next is null || RowOrder.IsAfter(next.Id, row.Id))) is { } ended && now < ended.Plan.OverAt)
-                answers.Add((answer, ended));
-        }
-        return answers;
+        var earlier = rounds.Count > 0 ? attendance.OfEarlierRounds(connection, stored.Post) : [];
+        foreach (var answers in earlier.GroupBy(answer => rounds.Find(round => RowOrder.IsAfter(round.Id, answer.Id))))
+            if (EndOf(rows.FindAll(row => answers.Key is not { } next || RowOrder.IsAfter(next.Id, row.Id))) is { } ended)
+                due.AddRange(Attendance.Counting(answers, ended.Plan).SelectMany(answer => DueNotices.For(answer, ended, [], now)));
+        return due;
     }
 
     private async Task NotifyAsync(StoredEvent stored, DateTimeOffset now, CancellationToken cancel)
@@ -128,14 +150,8 @@ internal sealed class EventNotices(
         if (await posts.FindAsync(stored.Post, Viewer.Staff, cancel) is not { IsHeld: false, State.Deleted: not { IsMoveAway: true } } post)
             return;
         var all =
-            from each in await database.ReadAsync(c => AnswersTo(c, stored, now), cancel)
-            let answer = each.Answer
-            from due in DueFor(answer, each.Event, now)
-            select new DueNotice(
-                due.Kind,
-                answer.Account,
-                Uuid7.Named(due.Cause, $"{due.Kind.Name} {PostEvent.KeyOf(post)} {answer.Account}")
-            );
+            from due in (await database.ReadAsync(c => ReadDue(c, stored, now), cancel)).Distinct()
+            select (due.Kind, due.To, Cause: due.CauseIn(PostEvent.KeyOf(post)), Item: ItemOf(post.Id, due.Day));
         foreach (var some in all.Chunk(AtOnce))
         {
             var sql = $"SELECT text_id FROM mention WHERE text_id IN ({EventTable.ListOf(some.Select(due => due.Cause))})";
@@ -144,13 +160,11 @@ internal sealed class EventNotices(
             var people = await accounts.FindAsync([.. missing.Select(of => of.Key)], cancel);
             if (people.Where(CanRead).SelectMany(person => missing[person.Id]).ToList() is [_, ..] notices)
                 await writes.WriteAsync(
-                    new(next => notices.ConvertAll(due => due.Kind.For(next(), due.To, due.Cause).With("named", $"{post.Id}")))
+                    new(next => notices.ConvertAll(due => due.Kind.For(next(), due.To, due.Cause).With("named", due.Item)))
                 );
         }
 
         bool CanRead(AccountView person) =>
             Viewer.Of(Identity.Of(person, "reminder", now)) is { IsMember: true } viewer && directory.Known.IsSeenBy(viewer, post.Topic);
     }
-
-    private sealed record DueNotice(NoticeKind Kind, Guid To, Guid Cause);
 }

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Events;
 
-/// <summary>One event: the form to answer, and who goes. People answer a list of events faster than they may post.</summary>
+/// <summary>One date of an event: the form to answer, and who goes. People answer a list of events faster than they may post.</summary>
 [RateLimit("event", burst: 30, everySeconds: 2)]
 public sealed class EventPageModel(EventReader events, Attendance attendance, EventWriter writer, PostReader posts, MovedPlaces moved)
     : BoardPage
@@ -17,6 +17,10 @@ public sealed class EventPageModel(EventReader events, Attendance attendance, Ev
     [FromQuery]
     public Guid? Before { get; set; }
 
+    /// <summary>Null for the next date.</summary>
+    [FromQuery]
+    public DateOnly? Date { get; set; }
+
     public ListedEvent Shown { get; private set; } = null!;
 
     public IReadOnlyList<AttendeeItem> People { get; private set; } = [];
@@ -26,6 +30,11 @@ public sealed class EventPageModel(EventReader events, Attendance attendance, Ev
     /// <summary>Why the user cannot say that they go; null if they can, or only have to sign in.</summary>
     public string? WhyNot { get; private set; }
 
+    /// <summary>The user can cancel dates.</summary>
+    public bool CanCancel { get; private set; }
+
+    public IEnumerable<string> Offered => Attendance.Answers.Where(answer => writer.CanRepeat || answer != Attendance.Cannot);
+
     public async Task<IActionResult> OnGetAsync(Guid id, CancellationToken cancel)
     {
         // Notifications also lead here after the event was removed or moved.
@@ -33,9 +42,13 @@ public sealed class EventPageModel(EventReader events, Attendance attendance, Ev
             return (await moved.FindShownAsync(id, User, cancel) ?? await posts.FindAsync(id, User, cancel)) is { } post
                 ? LocalRedirect(post.Address)
                 : NotFound();
-        Shown = found;
-        WhyNot = (await writer.WhyNotAnswerAsync(User, found, cancel))?.Reason;
-        (People, Next) = await attendance.PageAsync(found.Post, User, Before, PageSize, cancel);
+        // They can also name a date that the series has lost.
+        if (found.On(Date) is not { } shown)
+            return LocalRedirect($"/p/{id}/event");
+        Shown = shown;
+        WhyNot = (await writer.WhyNotAnswerAsync(User, shown, cancel))?.Reason;
+        CanCancel = shown.Event.Plan.Repeats is not null && await writer.WhyNotChangeAsync(User, shown.Post, ends: true, cancel) is null;
+        (People, Next) = await attendance.PageAsync(shown, Attendance.Answers, User, Before, PageSize, cancel);
         return Page();
     }
 
@@ -43,8 +56,12 @@ public sealed class EventPageModel(EventReader events, Attendance attendance, Ev
     {
         // The click before can have gone to another node.
         await LastWrite.HasArrivedAsync(HttpContext);
-        return await events.FindAsync(id, User, cancel) is { } found
-            ? WrittenOrErrorPage(found.Post.Address, await writer.AnswerAsync(User, found, answer, cancel))
-            : NotFound();
+        if (await events.FindAsync(id, User, cancel) is not { } next || next.On(Date) is not { } found)
+            return NotFound();
+        // An unreadable date must not answer for the next one.
+        if (Date is null && Request.Query.ContainsKey(nameof(Date)))
+            return BadRequest();
+        var back = found.Date == next.Date ? found.Post.Address : found.Address;
+        return WrittenOrErrorPage(back, await writer.AnswerAsync(User, found, answer, cancel));
     }
 }

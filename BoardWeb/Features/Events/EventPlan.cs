@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
@@ -7,10 +8,11 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Events;
 
-/// <summary>The time and the place of an event.</summary>
+/// <summary>The time and the place of an event. A series has the times of its first date. Each date is a plan that does not
+/// repeat.</summary>
 /// <param name="EndsAt">Null if none was given.</param>
 /// <param name="IsAllDay">Both times are 00:00 UTC, of the first and of the last day. These days are the same in all zones.</param>
-/// <param name="Zone">The zone in which it was entered; empty for UTC. Only forms, emails and pages without scripts use it.</param>
+/// <param name="Zone">The zone in which it was entered; empty for UTC. All dates of a series have the same time on its clocks.</param>
 public sealed record EventPlan(string State, DateTimeOffset StartsAt, DateTimeOffset? EndsAt, bool IsAllDay, string Zone, string Place)
 {
     public const string Planned = "planned",
@@ -21,19 +23,77 @@ public sealed record EventPlan(string State, DateTimeOffset StartsAt, DateTimeOf
     private static readonly TimeSpan WithoutEnd = TimeSpan.FromHours(3),
         WholeDay = TimeSpan.FromHours(36);
 
+    /// <summary>Null if it has one date.</summary>
+    public Repetition? Repeats { get; init; }
+
+    /// <summary>The day for which answers without a date count; null if the event has never repeated.</summary>
+    public DateOnly? UndatedDay { get; init; }
+
+    /// <summary>Earliest first. They count only while they are dates of the series.</summary>
+    public SequenceKey<DateOnly> CancelledDays { get; init; } = new([]);
+
+    /// <summary>Once an event has repeated, each answer names its date. Until then, answers follow the event to another day.</summary>
+    public bool IsDated => UndatedDay is not null;
+
     public bool IsShown => State is Planned or Cancelled;
 
     public bool IsCancelled => State == Cancelled;
 
-    public DateTimeOffset OverAt => IsAllDay ? (EndsAt ?? StartsAt) + WholeDay : EndsAt ?? (StartsAt + WithoutEnd);
+    /// <summary>The day on which it starts, in its zone.</summary>
+    public DateOnly Day => DateOnly.FromDateTime(Local(StartsAt).DateTime);
+
+    /// <summary>When its last date is over.</summary>
+    public DateTimeOffset OverAt =>
+        this switch
+        {
+            { Repeats: { } repeats } => On(repeats.FinalDay(Day)).OverAt,
+            { IsAllDay: true } => (EndsAt ?? StartsAt) + WholeDay,
+            _ => EndsAt ?? (StartsAt + WithoutEnd),
+        };
 
     /// <summary>UTC if this machine does not know the zone.</summary>
     public TimeZoneInfo KnownZone => (IsAllDay ? null : TimeZones.Find(Zone)) ?? TimeZoneInfo.Utc;
+
+    /// <summary>The first moment at which the clocks show this time; null if they skip it.</summary>
+    public static DateTimeOffset? MomentOf(DateTime local, TimeZoneInfo zone)
+    {
+        var near = new DateTimeOffset(local, TimeSpan.Zero);
+        DateTimeOffset[] moments = [new(local, zone.GetUtcOffset(near.AddDays(-1))), new(local, zone.GetUtcOffset(near.AddDays(1)))];
+        return moments.Where(moment => zone.GetUtcOffset(moment) == moment.Offset).Min(moment => (DateTimeOffset?)moment);
+    }
 
     /// <summary>It keeps the time, which says whether people must still be told.</summary>
     public EventPlan AsRemoved() => this with { State = Removed, Place = "" };
 
     public bool TakesAnswersAt(DateTimeOffset now) => State == Planned && now < OverAt;
+
+    public bool HasDate(DateOnly day) => Repeats is null ? day == Day : Repeats.Days(Day, day).Take(1).Contains(day);
+
+    /// <summary>The event as it is on one day, whether or not that is one of its dates.</summary>
+    public EventPlan On(DateOnly day)
+    {
+        var days = day.DayNumber - Day.DayNumber;
+        var (start, end) = (Later(StartsAt, days), Later(EndsAt ?? StartsAt, days));
+        var isCancelled = State == Planned && Repeats is not null && CancelledDays.Items.Contains(day);
+        return new(isCancelled ? Cancelled : State, start, end > start ? end : null, IsAllDay, Zone, Place);
+    }
+
+    /// <summary>The dates that are not over at this time, earliest first, also cancelled ones. There can be thousands.</summary>
+    public IEnumerable<EventPlan> DatesSince(DateTimeOffset since)
+    {
+        var earliest = since - ((EndsAt ?? StartsAt) - StartsAt) - (2 * WholeDay);
+        return (Repeats?.Days(Day, DateOnly.FromDateTime(earliest.UtcDateTime)) ?? [Day]).Select(On).Where(date => date.OverAt > since);
+    }
+
+    /// <summary>The first date that is neither over nor cancelled. Without one, the first that is not over, or else the last.</summary>
+    public EventPlan Next(DateTimeOffset now) =>
+        DatesSince(now).FirstOrDefault(date => date.State == State)
+        ?? DatesSince(now).FirstOrDefault()
+        ?? On(Repeats?.FinalDay(Day) ?? Day);
+
+    /// <summary>The dates that were cancelled one by one, and are not over.</summary>
+    public IEnumerable<EventPlan> CancelledSince(DateTimeOffset now) =>
+        Repeats is null || State != Planned ? [] : CancelledDays.Items.Where(HasDate).Select(On).Where(date => date.OverAt > now);
 
     /// <summary>What the clocks in its zone show, as a time without an offset.</summary>
     public DateTimeOffset Local(DateTimeOffset time) => new(TimeZoneInfo.ConvertTime(time, KnownZone).DateTime, TimeSpan.Zero);
@@ -50,25 +110,26 @@ public sealed record EventPlan(string State, DateTimeOffset StartsAt, DateTimeOf
 
     public string WhenAndWhere() => Place.Length == 0 ? When() : $"{When()} · {Place}";
 
-    /// <summary>The next date, the place and the repetition as one line of plain text, in the reader's language.</summary>
-    public string InWords(DateTimeOffset now) => WhenAndWhere();
+    /// <summary>The next date, the place and the repetition as one line of plain text, in the reader's language. It does not say whether
+    /// the event is cancelled.</summary>
+    public string InWords(DateTimeOffset now) => Repeats is null ? WhenAndWhere() : $"{Next(now).WhenAndWhere()} · {Repeats.InWords(Day)}";
 
+    /// <summary>The row without the repetition, which <see cref="SeriesTables.Rows"/> has.</summary>
     public NewRow ToRow(Guid id, Guid post, Guid by) =>
         new(
             id,
             CoreTables.TopicEvent,
             [post, by, State, StartsAt.ToUnixTimeMilliseconds(), EndsAt?.ToUnixTimeMilliseconds() ?? 0, IsAllDay, Zone, Place]
         );
-}
 
-/// <summary>The event of a post, as all readers see it.</summary>
-/// <param name="Version">The id of its latest row.</param>
-public sealed record PostEvent(Guid Version, EventPlan Plan, int Going, int Maybe)
-{
-    /// <summary>Null if the post shows none.</summary>
-    public static PostEvent? Of(PostView post) =>
-        !post.IsDeleted && post.DetailOf<PostEvent>() is { Plan.IsShown: true } found ? found : null;
-
-    /// <summary>Names the event of a post wherever that is moved: a copy keeps the first half of the id.</summary>
-    public static Guid KeyOf(PostView post) => Uuid7.Named(Uuid7.TimeOf(post.Id), $"{post.Id:N}"[..16] + post.StoredAuthor);
+    /// <summary>The same time on the clocks, some days later. A time that they skip becomes an hour later, as in RFC 5545, unless that
+    /// is on the next day.</summary>
+    private DateTimeOffset Later(DateTimeOffset time, int days)
+    {
+        if (days == 0)
+            return time;
+        var (local, zone) = (Local(time).AddDays(days), KnownZone);
+        var moment = MomentOf(local.DateTime, zone) ?? (local - zone.GetUtcOffset(local.AddDays(-1)));
+        return (Local(moment).Date == local.Date ? moment : local - zone.GetUtcOffset(local.AddDays(1))).ToUniversalTime();
+    }
 }

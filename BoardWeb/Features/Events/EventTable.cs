@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
@@ -14,8 +15,23 @@ namespace Connect.BoardWeb.Features.Events;
 /// <param name="IsPublic">All readers of the topic can read its post.</param>
 public sealed record StoredEvent(Guid Id, Guid Post, Guid By, EventPlan Plan, Guid Topic = default, bool IsPublic = false)
 {
-    /// <summary>Orders events by their start. It is the cursor of their list.</summary>
-    public Guid Position => Uuid7.WithTimeOf(Uuid7.LowestAt(Plan.StartsAt), Ids.Bytes(Post).AsSpan(8));
+    /// <summary>The id of this row, or of a later change of one of its dates.</summary>
+    public Guid LastChange { get; init; } = Id;
+
+    /// <summary>When it leaves the lists. A series that was cancelled or removed does not stay forever.</summary>
+    public DateTimeOffset OverAt =>
+        Plan is { Repeats: not null, State: not EventPlan.Planned } && End < Plan.OverAt ? End : Plan.OverAt;
+
+    private DateTimeOffset End => From(Uuid7.TimeOf(Id)) + EventFilter.ListedAhead;
+
+    /// <summary>The dates that a list has. It always has the next one, unless the series was cancelled.</summary>
+    public IEnumerable<EventPlan> Listed(DateTimeOffset since, DateTimeOffset now, TimeSpan ahead)
+    {
+        var until = Plan.IsCancelled ? End : new[] { From(now) + ahead, Plan.Next(now).StartsAt }.Max();
+        return Plan.DatesSince(since).TakeWhile(date => date.StartsAt <= until);
+    }
+
+    private DateTimeOffset From(DateTimeOffset time) => time > Plan.StartsAt ? time : Plan.StartsAt;
 }
 
 /// <summary>Reads the rows of events. The latest one of a post counts as a whole, also after a partition.</summary>
@@ -24,13 +40,16 @@ internal static class EventTable
     private static readonly string IsLatest = new RowOrder(CoreTables.TopicEvent).IsLatest("e");
 
     /// <param name="posts">At least one; null for all.</param>
-    public static List<StoredEvent> Latest(DbConnection connection, IEnumerable<Guid>? posts) =>
-        Read(connection, posts is null ? IsLatest : $"e.post_id IN ({ListOf(posts)}) AND {IsLatest}");
+    public static List<StoredEvent> Latest(DbConnection connection, ChangeFeed feed, IEnumerable<Guid>? posts)
+    {
+        var which = posts is null ? IsLatest : $"e.post_id IN ({ListOf(posts)}) AND {IsLatest}";
+        return SeriesTables.WithDates(connection, feed, SeriesTables.WithRepetition(connection, feed, Read(connection, which)));
+    }
 
     /// <summary>As <see cref="Latest"/>, with what their posts say.</summary>
-    public static List<StoredEvent> WithPosts(DbConnection connection, IEnumerable<Guid>? posts)
+    public static List<StoredEvent> WithPosts(DbConnection connection, ChangeFeed feed, IEnumerable<Guid>? posts)
     {
-        if (Latest(connection, posts) is not [_, ..] events)
+        if (Latest(connection, feed, posts) is not [_, ..] events)
             return [];
         var (ids, live) = (events.ConvertAll(each => each.Post), new PostSql(Viewer.Guest, PostFacts.All));
         var topics = StoredRows.OfPosts(connection, ids).ToDictionary(post => post.Id, post => post.Place);
@@ -39,22 +58,27 @@ internal static class EventTable
         return events.ConvertAll(each => each with { Topic = topics.GetValueOrDefault(each.Post), IsPublic = shown.Contains(each.Post) });
     }
 
-    /// <summary>Oldest first.</summary>
-    public static List<StoredEvent> History(DbConnection connection, Guid post) =>
-        Read(connection, $"e.post_id = 0x{post:N} AND {ValidId.Is("e.id")} ORDER BY e.id");
+    /// <summary>Oldest first, without cancelled dates.</summary>
+    public static List<StoredEvent> History(DbConnection connection, ChangeFeed feed, Guid post) =>
+        SeriesTables.WithRepetition(connection, feed, Read(connection, $"e.post_id = 0x{post:N} AND {ValidId.Is("e.id")} ORDER BY e.id"));
 
-    /// <summary>The highest id of the answers to all events of a post; the empty id if there is none.</summary>
-    public static Guid LastAnswer(DbConnection connection, Guid post)
+    /// <summary>The highest id of the answers and cancelled dates of all events of a post; the empty id if there is none.</summary>
+    public static Guid LastAnswer(DbConnection connection, ChangeFeed feed, Guid post)
     {
-        var sql = $"SELECT {RowOrder.Latest("r.id")} FROM event_answer r WHERE r.post_id = 0x{post:N} AND {ValidId.Is("r.id")}";
-        return Ids.OrNull(connection.ExecuteScalar<byte[]?>(sql)) ?? Guid.Empty;
+        var queries =
+            from table in new[] { CoreTables.EventAnswer, CoreTables.EventDateAnswer, CoreTables.EventDate }
+            where feed.Has(table)
+            select $"SELECT {RowOrder.Latest("r.id")} FROM {table} r WHERE r.post_id = 0x{post:N} AND {ValidId.Is("r.id")}";
+        return queries.Max(sql => Ids.OrNull(connection.ExecuteScalar<byte[]?>(sql))) ?? Guid.Empty;
     }
 
     /// <summary>It is equal for equal plans in all languages, and empty for a removed event.</summary>
     public static string TextOf(EventPlan plan) =>
-        plan.IsShown ? $"{plan.State} {plan.StartsAt:O} {plan.EndsAt:O} {plan.IsAllDay} {plan.Zone} {plan.Place}" : "";
+        plan.IsShown ? $"{TextOf(plan.Repeats)}{plan.State} {plan.StartsAt:O} {plan.EndsAt:O} {plan.IsAllDay} {plan.Zone} {plan.Place}" : "";
 
     public static string ListOf(IEnumerable<Guid> ids) => string.Join(',', ids.Select(id => $"0x{id:N}"));
+
+    private static string TextOf(Repetition? repeats) => repeats is null ? "" : $"{repeats.Kind} {repeats.Weeks} {repeats.LastDate:O} ";
 
     private static List<StoredEvent> Read(DbConnection connection, string which) =>
         connection

@@ -1,12 +1,13 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Events;
 
-/// <summary>How a rewind treats the events of other people: the earlier time and place are saved again, and their answers count.</summary>
+/// <summary>How a rewind treats the events of other people: the earlier plan and dates are saved again, and their answers count.</summary>
 internal sealed class EventUndoing(PostReader posts, ChangeFeed feed) : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
@@ -18,7 +19,9 @@ internal sealed class EventUndoing(PostReader posts, ChangeFeed feed) : IUndoRul
         {
             if (post.IsErased || post.DetailOf<PostEvent>() is not { } present)
                 continue;
-            var rows = await scope.Database.ReadAsync(c => EventTable.History(c, post.Id), cancel);
+            var changes = await scope.Database.ReadAsync(c => SeriesTables.Changes(c, feed, [post.Id]), cancel);
+            steps.AddRange(changes.GroupBy(row => row.Day).Select(day => StepOf(scope, post, day, entries[post.Id])).OfType<UndoStep>());
+            var rows = await scope.Database.ReadAsync(c => EventTable.History(c, feed, post.Id), cancel);
             var values = rows.Select(row => scope.ValueOf(row.Id, row.By, EventTable.TextOf(row.Plan)));
             if (Reversal.Of(post.Id, "event", values) is not { } found)
                 continue;
@@ -26,12 +29,33 @@ internal sealed class EventUndoing(PostReader posts, ChangeFeed feed) : IUndoRul
             var kept = rows.TakeWhile(row => row.Id != undo.Rows.First).LastOrDefault();
             var rounds = await scope.Database.ReadAsync(c => AnswerRounds.OfEvents.Read(c, feed, [post.Id]), cancel);
             var (earlier, back) = (kept?.Plan ?? present.Plan.AsRemoved(), AnswerRounds.StartToRestore(rounds, kept?.Id));
-            // A move copies only the latest row.
-            var isMoved = post.State.Deleted is { IsMoveAway: true } || (post.State.Move is not null && undo.Earlier is null);
+            var isMoved = IsMoved(post, undo);
             var step = undo.ToStep(work => PlanAsync(work, post, earlier, back, undo.Rows.First), isMoved ? T["Events.NotRewound"] : null);
             steps.Add(step with { Note = step.Note ?? T["Events.Rewound"] });
         }
         return steps;
+    }
+
+    /// <summary>A move copies only the latest row.</summary>
+    private static bool IsMoved(PostView post, Reversal undo) =>
+        post.State.Deleted is { IsMoveAway: true } || (post.State.Move is not null && undo.Earlier is null);
+
+    /// <summary>For the changes of one date; null if the rewind covers none of them.</summary>
+    private static UndoStep? StepOf(UndoScope scope, PostView post, IGrouping<DateOnly, DateChange> changes, IEnumerable<Decision> entries)
+    {
+        var values = changes.Select(row => scope.ValueOf(row.Id, row.By, row.IsCancelled ? EventPlan.Cancelled : ""));
+        if (Reversal.Of(post.Id, $"event {Repetition.TextOf(changes.Key)}", values) is not { } found)
+            return null;
+        var undo = found with { Entries = [.. entries] };
+        var step = undo.ToStep(Plan, IsMoved(post, undo) ? T["Events.NotRewound"] : null);
+        return step with { Note = step.Note ?? T["Events.Rewound"] };
+
+        Task Plan(UndoWork work)
+        {
+            work.Stage = UndoStage.Posts;
+            work.Plan.Rows.Add(next => EventWriter.Rows(next, post, work.By, changes.Key, undo.Before == EventPlan.Cancelled));
+            return Task.CompletedTask;
+        }
     }
 
     /// <param name="round">A result of <see cref="AnswerRounds.StartToRestore"/>.</param>

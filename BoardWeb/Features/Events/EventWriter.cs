@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -12,9 +13,24 @@ namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>Changes events and answers. Pages and the API share these rules.</summary>
 /// <remarks>Each method gets a post that the user can see. Repeating a call changes nothing.</remarks>
-public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, ReviewPolicy review, TopicLocks locks, TimeProvider time)
+public sealed class EventWriter(
+    BoardDatabase database,
+    ChangeFeed feed,
+    WriteBatcher writes,
+    Attendance attendance,
+    ReviewPolicy review,
+    TopicLocks locks,
+    TimeProvider time
+)
 {
     public static Refusal NoEvent => Refusal.NotFound(T["Events.NotFound"]);
+
+    public static Refusal NoDate => Refusal.NotFound(T["Events.NoSuchDate"]);
+
+    /// <summary>All nodes know events that repeat, and the answer <see cref="Attendance.Cannot"/>.</summary>
+    public bool CanRepeat => writes.AllHave(CoreTables.EventSeries.Step);
+
+    private static Refusal NeedsUpgrade => new(StatusCodes.Status503ServiceUnavailable, T["NeedsUpgrade"]);
 
     /// <summary>A change by a moderator is also logged, and the author of the post is told.</summary>
     public static IReadOnlyList<NewRow> Rows(Func<Guid> next, PostView post, Guid by, EventPlan plan)
@@ -22,11 +38,19 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
         var what = plan.State == EventPlan.Planned ? "event changed" : $"event {plan.State}";
         return
         [
+            .. SeriesTables.Rows(next, post.Id, by, plan, post.DetailOf<PostEvent>()?.Plan),
             plan.ToRow(next(), post.Id, by),
             new NewRestriction(next(), RestrictionKind.Events),
             .. PostPermissions.Logged(next, post, by, RevisionKind.Edit, what),
         ];
     }
+
+    /// <summary>The same for cancelling one date, or taking that back.</summary>
+    public static IReadOnlyList<NewRow> Rows(Func<Guid> next, PostView post, Guid by, DateOnly day, bool isCancelled) =>
+        [
+            new DateChange(next(), post.Id, by, day, isCancelled).ToRow(),
+            .. PostPermissions.Logged(next, post, by, RevisionKind.Edit, isCancelled ? "event date cancelled" : "event date restored"),
+        ];
 
     /// <summary>Why the user cannot add or change the event of this post; null if they can. Lists show an event under the title of its
     /// topic, so a reply has one only after a move.</summary>
@@ -51,6 +75,8 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
         var (plan, invalid) = body.Read(before, time.GetUtcNow());
         if (plan is null)
             return invalid!;
+        if (plan.Repeats != before?.Repeats && !CanRepeat)
+            return NeedsUpgrade;
         if (
             plan.Place != before?.Place
             && await review.ReviewEditAsync(user, before?.Place ?? "", plan.Place, cancel, new(post.Topic)) is { } refused
@@ -70,11 +96,31 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
         return plan is null ? NoEvent : await WriteAsync(user, post, plan with { State = state });
     }
 
+    /// <summary>Cancels one date of a series, or takes that back. Its answers stay.</summary>
+    public async Task<Outcome> SetDateAsync(ClaimsPrincipal user, PostView post, DateOnly day, bool isCancelled, CancellationToken cancel)
+    {
+        if (await WhyNotChangeAsync(user, post, ends: isCancelled, cancel) is { } why)
+            return Refusal.Forbidden(why);
+        if (PostEvent.Of(post) is not { Plan: var plan } shown)
+            return NoEvent;
+        if (plan.Repeats is null)
+            return Refusal.Conflict(T["Events.DoesNotRepeat"]);
+        if (!plan.HasDate(day))
+            return NoDate;
+        var now = time.GetUtcNow();
+        if (plan.IsCancelled || plan.On(day).OverAt <= now)
+            return Refusal.Conflict(T["Events.IsOver"]);
+        if (TooFar(plan.On(day), now) is { } refusal)
+            return refusal;
+        var write = new Write(next => Rows(next, post, Identity.AccountOf(user)!.Value, day, isCancelled)) { After = shown.Version };
+        return await writes.WriteAsync(plan.On(day).IsCancelled == isCancelled ? Write.Nothing : write);
+    }
+
     /// <summary>Why the user cannot say that they go; null if they can. The right to reply is not needed, so that people can answer
     /// announcements.</summary>
     public async Task<Refusal?> WhyNotAnswerAsync(ClaimsPrincipal user, ListedEvent listed, CancellationToken cancel)
     {
-        if (!listed.Event.Plan.TakesAnswersAt(time.GetUtcNow()))
+        if (!listed.Date.TakesAnswersAt(time.GetUtcNow()))
             return Refusal.Conflict(T["Events.IsOver"]);
         var why = user.WhyBarred(Right.Contribute) ?? await locks.WhyLockedAsync(listed.Topic.Id, user, cancel);
         return (PostPermissions.WhyNotRespond(listed.Post) ?? why) is { } reason ? Refusal.Forbidden(reason) : null;
@@ -83,15 +129,26 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
     /// <summary>People can also withdraw after the event, and in a locked topic.</summary>
     public async Task<Outcome> AnswerAsync(ClaimsPrincipal user, ListedEvent listed, string? answer, CancellationToken cancel)
     {
-        if (answer is not (Attendance.Going or Attendance.Maybe or Attendance.None))
+        if (answer is not (Attendance.Going or Attendance.Maybe or Attendance.Cannot or Attendance.None))
             return Refusal.Invalid("answer", T["Events.AnswerInvalid"]);
         if (answer != Attendance.None && await WhyNotAnswerAsync(user, listed, cancel) is { } refusal)
             return refusal;
+        if (TooFar(listed.Date, time.GetUtcNow()) is { } tooFar)
+            return tooFar;
+        if (answer == Attendance.Cannot && !CanRepeat)
+            return NeedsUpgrade;
         // A withdrawal is always written, because it must also replace an answer that has not arrived yet.
-        object?[] values = [listed.Post.Id, Identity.AccountOf(user)!.Value, answer];
-        var write = new Write(next => [new NewRow(next(), CoreTables.EventAnswer, values)]) { After = listed.Event.Version };
+        var (post, me) = (listed.Post.Id, Identity.AccountOf(user)!.Value);
+        var table = listed.Event.Plan.IsDated ? CoreTables.EventDateAnswer : CoreTables.EventAnswer;
+        object?[] values = listed.Event.Plan.IsDated ? [post, me, Repetition.TextOf(listed.Date.Day), answer] : [post, me, answer];
+        // It can replace an answer in the other table.
+        var own = (await attendance.OwnAsync(user, cancel))[post].Select(row => row.Id);
+        var write = new Write(next => [new NewRow(next(), table, values)]) { After = own.Append(listed.Event.Version).Max() };
         return await writes.WriteAsync(answer == listed.Answer ? Write.Nothing : write);
     }
+
+    private static Refusal? TooFar(EventPlan date, DateTimeOffset now) =>
+        date.StartsAt > now.AddYears(EventBody.MaxYears) ? Refusal.Invalid("date", T["Events.TooFar", EventBody.MaxYears]) : null;
 
     /// <summary>An event that is added after a removal begins without answers. They were given to other words, and perhaps for fewer
     /// readers.</summary>
@@ -100,7 +157,7 @@ public sealed class EventWriter(BoardDatabase database, WriteBatcher writes, Rev
         if (plan == PostEvent.Of(post)?.Plan)
             return await writes.WriteAsync(Write.Nothing);
         var isAnew = post.DetailOf<PostEvent>() is { Plan.IsShown: false };
-        var lastAnswer = isAnew ? await database.ReadAsync(c => EventTable.LastAnswer(c, post.Id)) : Guid.Empty;
+        var lastAnswer = isAnew ? await database.ReadAsync(c => EventTable.LastAnswer(c, feed, post.Id)) : Guid.Empty;
         var (by, begins) = (Identity.AccountOf(user)!.Value, isAnew && AnswerRounds.CanBegin(writes));
         if (!begins && lastAnswer != Guid.Empty)
             return AnswerRounds.NeedsUpgrade;

@@ -1,16 +1,13 @@
 using System.Security.Claims;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Events;
 
@@ -25,9 +22,9 @@ internal sealed class EventsFeature : Feature
         services.AddSingleton<ITopicField, EventField>().AddSingleton<IUndoRule, EventUndoing>();
         services.AddJobs<EventNotices>().AddSingleton<INoticeDetails, EventNoticeDetails>();
         services.AddSingleton(EventNotices.Reminder).AddSingleton(EventNotices.Changed).AddSingleton(EventNotices.Cancelled);
-        services.AddSingleton(HookOf("event.changed", CoreTables.TopicEvent, () => T["Events.HookChanged"]));
-        services.AddSingleton(HookOf("event.answered", CoreTables.EventAnswer, () => T["Events.HookAnswered"]));
-        services.AddSingleton(p => FieldsOf(p.GetRequiredService<EventDirectory>()));
+        services.AddSingleton(EventNotices.DateReminder).AddSingleton(EventNotices.DateCancelled).AddSingleton(EventNotices.DateRestored);
+        EventHooks.Add(services);
+        services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Events/_NewEvent.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Events/_EventLink.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Events/_EventFiles.cshtml") { Applies = HasEvent });
         services.AddSingleton(p => TabOf(p.GetRequiredService<EventDirectory>()));
@@ -45,34 +42,10 @@ internal sealed class EventsFeature : Feature
         model is TopicPage page
         && (page.Topic.Details.Items.Any(detail => detail is EventOfTopic) || page.Posts.Posts.Any(post => PostEvent.Of(post) is not null));
 
-    /// <summary>Not on a board without events, where the first one is added at its post.</summary>
-    private static PagePart FieldsOf(EventDirectory events) =>
-        new(PageSlot.NewTopic, "/Features/Events/_NewEvent.cshtml")
-        {
-            Applies = (model, user) =>
-                events.SeenBy(user, DateTimeOffset.MinValue).Any() || (model is IFormCollection form && EventForm.Of(form).IsFilledIn),
-        };
-
     private static PagePart TabOf(EventDirectory events) =>
         new(PageSlot.Tabs, "/Features/Events/_EventsTab.cshtml")
         {
             Shape = (_, user) => events.HasComing(user),
             Applies = (_, user) => events.HasComing(user),
         };
-
-    private static FeatureEvent HookOf(string name, Table table, Func<string> label) =>
-        new(name, table, "post_id", label)
-        {
-            IsAboutPost = true,
-            Where = Removal.Spares("e"),
-            DescribeAsync = (row, _) => Task.FromResult(row.Post.IsDeleted ? null : DetailOf(PostEvent.Of(row.Post))),
-        };
-
-    private static EventDetail DetailOf(PostEvent? shown)
-    {
-        if (shown is null)
-            return new(EventField.Field, new { removed = true }, T["Events.Cancelled"]);
-        var state = shown.Plan.IsCancelled ? T["Events.Cancelled"] : T.Count("Events.CountGoing", shown.Going);
-        return new(EventField.Field, PostEventItem.Of(shown)!, $"{shown.Plan.WhenAndWhere()} · {state}");
-    }
 }

@@ -1,5 +1,7 @@
 using System.Data.Common;
 using System.Security.Claims;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
@@ -10,9 +12,14 @@ using Microsoft.AspNetCore.Mvc.ViewFeatures;
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>Reads events with their posts, so an event has the readers of its post.</summary>
-internal sealed class EventsInPosts(EventDirectory events, Attendance attendance, IFileVersionProvider files, TimeProvider time)
-    : IPostPart,
-        IReportedPart
+internal sealed class EventsInPosts(
+    EventDirectory events,
+    Attendance attendance,
+    ChangeFeed feed,
+    WriteBatcher writes,
+    IFileVersionProvider files,
+    TimeProvider time
+) : IPostPart, IReportedPart
 {
     public Table Source => CoreTables.TopicEvent;
 
@@ -20,11 +27,10 @@ internal sealed class EventsInPosts(EventDirectory events, Attendance attendance
 
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {
-        var counts = attendance.Of(connection, posts).CountBy(row => (row.Post, row.Answer)).ToDictionary();
-        return EventTable.Latest(connection, posts).ConvertAll(row => (row.Post, DetailOf(row)));
+        var answers = attendance.Of(connection, posts).ToLookup(row => row.Post);
+        return EventTable.Latest(connection, feed, posts).ConvertAll(row => (row.Post, DetailOf(row)));
 
-        object DetailOf(StoredEvent row) => new PostEvent(row.Id, row.Plan, Count(row, Attendance.Going), Count(row, Attendance.Maybe));
-        int Count(StoredEvent row, string answer) => counts.GetValueOrDefault((row.Post, answer));
+        object DetailOf(StoredEvent row) => new PostEvent(row.LastChange, row.Plan, new([.. CountsOf(answers[row.Post], row.Plan)]));
     }
 
     public async ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadShownAsync(
@@ -33,10 +39,19 @@ internal sealed class EventsInPosts(EventDirectory events, Attendance attendance
         CancellationToken cancel
     )
     {
-        if (!events.IsUsed || !posts.Any(TakesAnswers))
+        if (!events.IsUsed || !posts.Any(post => PostEvent.Of(post) is not null))
             return [];
-        var own = await attendance.OwnAsync(reader, cancel);
-        return posts.Where(TakesAnswers).Select(post => (post.Id, (object)new OwnAnswer(own.GetValueOrDefault(post.Id, Attendance.None))));
+        var (own, now) = (await attendance.OwnAsync(reader, cancel), time.GetUtcNow());
+        return from post in posts let shown = PostEvent.Of(post) where shown is not null select (post.Id, (object)ViewOf(post, shown.Plan));
+
+        CardView ViewOf(PostView post, EventPlan plan)
+        {
+            var view = CardView.Of(plan, now);
+            if (post.IsHeld || !view.Date.TakesAnswersAt(now))
+                return view;
+            var answer = Attendance.ByDay(own[post.Id], plan).GetValueOrDefault(view.Date.Day, Attendance.None);
+            return view with { Answer = answer, OffersCannot = writes.AllHave(CoreTables.EventSeries.Step) };
+        }
     }
 
     public void AddAboveText(HtmlBuilder html, PostView post)
@@ -45,13 +60,20 @@ internal sealed class EventsInPosts(EventDirectory events, Attendance attendance
             return;
         // The post can arrive on a page that had no event.
         html.Add($"<link rel=\"stylesheet\" href=\"{files.AddFileVersionToPath(default, "/css/events.css")}\">");
-        EventCard.Add(html, post, shown, post.DetailOf<OwnAnswer>()?.Answer);
+        EventCard.Add(html, post, shown, post.DetailOf<CardView>() ?? CardView.Of(shown.Plan, time.GetUtcNow()));
     }
 
     public ValueTask<string> TextAsync(PostView post, TopicView? opened, CancellationToken cancel) =>
         new(PostEvent.Of(post)?.Plan.WhenAndWhere() ?? "");
 
-    private bool TakesAnswers(PostView post) => !post.IsHeld && PostEvent.Of(post)?.Plan.TakesAnswersAt(time.GetUtcNow()) == true;
-
-    private sealed record OwnAnswer(string Answer);
+    private static IEnumerable<AnswerCounts> CountsOf(IEnumerable<StoredAnswer> rows, EventPlan plan) =>
+        from row in Attendance.Counting(rows, plan)
+        group row.Answer by row.DayIn(plan) into day
+        orderby day.Key
+        select new AnswerCounts(
+            day.Key,
+            Going: day.Count(answer => answer == Attendance.Going),
+            Maybe: day.Count(answer => answer == Attendance.Maybe),
+            Cannot: day.Count(answer => answer == Attendance.Cannot)
+        );
 }

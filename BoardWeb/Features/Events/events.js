@@ -13,7 +13,12 @@ customElements.define('event-card', class extends HTMLElement {
     const [month, day, time] = this.querySelectorAll('.event-day > *, .event-time');
     month.textContent = format({ month: 'short' }).format(first);
     day.textContent = `${hasTime ? first.getDate() : first.getUTCDate()}`;
-    time.textContent = format({ dateStyle: 'full', timeStyle: hasTime ? 'short' : undefined }).formatRange(first, last);
+    // The block has the day, unless the year or a second day is needed too.
+    const [dates, years] = [format({ dateStyle: 'short' }), format({ year: 'numeric' })];
+    if (dates.format(first) === dates.format(last) && years.format(first) === years.format(new Date())) {
+      const weekday = format({ weekday: 'long' }).format(first);
+      time.textContent = hasTime ? `${weekday}, ${format({ timeStyle: 'short' }).formatRange(first, last)}` : weekday;
+    } else time.textContent = format({ dateStyle: 'full', timeStyle: hasTime ? 'short' : undefined }).formatRange(first, last);
   }
 });
 

@@ -155,6 +155,7 @@ public sealed class BoardImport(
         {
             _ when row.Table == CoreTables.AnswerRound => RestrictionKind.Rounds,
             _ when row.Table == CoreTables.TopicEvent => RestrictionKind.Events,
+            _ when row.Table == CoreTables.EventSeries => RestrictionKind.Series,
             _ => KindOf(row)?.RestrictionOf((string)row["value"]!),
         };
 

@@ -6,7 +6,8 @@ namespace Connect.BoardWeb.Integrations.Webhooks;
 
 /// <summary>A type of event that a feature adds to webhooks. Each new row of a table is one event, and must match only one type. The core
 /// leaves out what guests cannot see, applies the webhook's limits, and adds <c>topic</c> and <c>post</c>.</summary>
-/// <param name="Name">Such as <c>idea.voted</c>, with at most 20 characters. It never changes.</param>
+/// <param name="Name">Such as <c>idea.voted</c>, with at most 20 characters. It never changes. Several tables can share a
+/// name, and then the first one describes all their rows.</param>
 /// <param name="Table">It must be <see cref="Table.Followed"/>.</param>
 /// <param name="Subject">The column with the topic, or with the post if <see cref="IsAboutPost"/>.</param>
 /// <param name="Label">For the form of a webhook and for chat messages, such as "An idea got a vote".</param>

@@ -1,0 +1,75 @@
+using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Reading.Notifications;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Features.Events;
+
+/// <summary>A notification that somebody must get.</summary>
+/// <param name="Since">With the kind, the event and the person, it names the cause.</param>
+/// <param name="Day">Null if it is about the whole event.</param>
+internal sealed record DueNotice(NoticeKind Kind, Guid To, DateTimeOffset Since, DateOnly? Day = null)
+{
+    /// <summary>The same on all nodes. An event that begins to repeat sends no second reminder.</summary>
+    public Guid CauseIn(Guid eventKey) =>
+        Uuid7.Named(
+            Since,
+            Kind == EventNotices.DateReminder
+                ? $"{EventNotices.Reminder.Name} {eventKey} {To}"
+                : $"{Kind.Name}{Repetition.TextOf(Day)} {eventKey} {To}"
+        );
+}
+
+/// <summary>The rules for who is told what, and from when.</summary>
+internal static class DueNotices
+{
+    /// <summary>Several corrections in a row cause one notification.</summary>
+    public static readonly TimeSpan AfterChange = TimeSpan.FromMinutes(5);
+
+    /// <summary>The time from a reminder to the start. The second is for people who answered after the first.</summary>
+    private static readonly TimeSpan Early = TimeSpan.FromHours(24),
+        Late = TimeSpan.FromHours(1);
+
+    public static bool MayRemind(EventPlan plan, DateTimeOffset now) =>
+        plan.DatesSince(now).FirstOrDefault(date => now < date.StartsAt)?.StartsAt - Early <= now;
+
+    /// <summary>What follows from one answer. A change of the series is the same notification for all answers of a person.</summary>
+    /// <param name="changes">Those of the event's dates, oldest first.</param>
+    public static IEnumerable<DueNotice> For(StoredAnswer answer, StoredEvent stored, List<DateChange> changes, DateTimeOffset now)
+    {
+        var (plan, changed, to) = (stored.Plan, Uuid7.TimeOf(stored.Id), answer.Account);
+        var day = answer.DayIn(plan);
+        var date = plan.On(day);
+        if (date.OverAt <= now)
+            yield break;
+        if (RowOrder.IsAfter(stored.Id, answer.Id) && stored.By != to && changed + AfterChange <= now)
+            yield return new(plan.State == EventPlan.Planned ? EventNotices.Changed : EventNotices.Cancelled, to, changed);
+        if (plan.State != EventPlan.Planned || !plan.HasDate(day))
+            yield break;
+        if (
+            plan.Repeats is not null
+            && TurnOf(changes.FindAll(change => change.Day == day), now) is { } turn
+            && turn.By != to
+            && (turn.IsCancelled || RowOrder.IsAfter(turn.Id, answer.Id))
+        )
+            yield return new(turn.IsCancelled ? EventNotices.DateCancelled : EventNotices.DateRestored, to, Uuid7.TimeOf(turn.Id), day);
+        var answered = Uuid7.TimeOf(answer.Id);
+        var due = date.StartsAt - (answered < date.StartsAt - Early ? Early : Late);
+        if (!date.IsCancelled && answer.Answer != Attendance.Cannot && answered < due && due <= now && now < date.StartsAt)
+            yield return plan.Repeats is null
+                ? new(EventNotices.Reminder, to, date.StartsAt - Early)
+                : new(EventNotices.DateReminder, to, date.StartsAt - Early, day);
+    }
+
+    /// <summary>The change that gave a date its present state. One that was taken back at once, or that repeats another, is none.</summary>
+    private static DateChange? TurnOf(List<DateChange> changes, DateTimeOffset now)
+    {
+        DateChange? turn = null;
+        foreach (var (index, change) in changes.Index())
+        {
+            var until = index + 1 < changes.Count ? Uuid7.TimeOf(changes[index + 1].Id) : now;
+            if (Uuid7.TimeOf(change.Id) + AfterChange <= until && change.IsCancelled != (turn?.IsCancelled ?? false))
+                turn = change;
+        }
+        return turn is not null && turn.IsCancelled == changes[^1].IsCancelled ? turn : null;
+    }
+}
