@@ -9,7 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Topics with a time and a place. <c>TimedSidesTests</c> has the reminders.</summary>
-public sealed class EventTests(MariaDbStage ring)
+public sealed partial class EventTests(MariaDbStage ring, MySqlStage mysql)
 {
     private static readonly DateTimeOffset Soon = DateTimeOffset.UtcNow.AddDays(9);
 

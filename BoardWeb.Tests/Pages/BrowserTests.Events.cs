@@ -34,6 +34,8 @@ public sealed partial class BrowserTests
         await page.Locator("#new-event summary").ClickAsync();
         foreach (var (name, value) in new[] { ("Day", $"{year}-05-08"), ("Start", "09:00"), ("End", "11:00"), ("Place", "At the crane") })
             await page.Locator($"[name=Event{name}]").FillAsync(value);
+        await page.Locator("#event-repeats").SelectOptionAsync("weekly");
+        await page.Locator("[name=EventWeeks]").FillAsync("2");
         await CheckAsync(page, "event-new");
         await page.Locator("main .actions button").First.ClickAsync();
         await ArriveAsync(page, "/t/");
@@ -45,9 +47,11 @@ public sealed partial class BrowserTests
         await Assertions.Expect(guest.Locator("event-card")).ToContainTextAsync("1 going");
         Assert.Matches("8 May.*9:00.*11:00$", await page.Locator(".event-time").InnerTextAsync());
         Assert.Matches("7 May.*21:00.*23:00$", await guest.Locator(".event-time").InnerTextAsync());
+        await page.Locator("[data-answer=cannot]").PressAsync("Enter");
+        await Assertions.Expect(guest.Locator("event-card")).ToContainTextAsync("0 going, 1 cannot");
         await CheckAsync(page, "event-topic");
-        var address = (await page.Locator("event-card .meta a").First.GetAttributeAsync("href"))!;
-        foreach (var (path, name) in new[] { (address, "people"), ($"{address}/edit", "edit"), ("/events", "list"), ("/", "front") })
+        var address = (await page.Locator("event-card .meta:last-child a").First.GetAttributeAsync("href"))!;
+        foreach (var (path, name) in new[] { (address, "people"), ($"{address.Split('?')[0]}/edit", "edit"), ("/events", "list"), ("/", "front") })
         {
             await VisitAsync(page, path);
             await CheckAsync(page, $"event-{name}");

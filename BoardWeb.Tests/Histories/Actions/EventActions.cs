@@ -36,6 +36,20 @@ internal static class EventActions
         await AnswerAsync(s, post, who);
     }
 
+    [Action(3, After = nameof(AddEvent))]
+    public static async Task RepeatEvent(Scene s)
+    {
+        var meeting = AnyMeeting(s);
+        meeting.Repeats = true;
+        var day = await SaveAsync(s, meeting);
+        var (post, date) = (meeting.Post, $"{day.AddDays(14 * s.Number(3)):O}");
+        var address = $"/api/v1/posts/{post.Id}/event";
+        await s.SendAsync(s.Writer(post.Topic.IsOpenTo), $"PUT {address}/answer", ("answer", s.OneOf("going", "cannot")), ("date", date));
+        await s.SendAsync(Editor(s, post), $"PUT {address}/date", ("date", date), ("cancelled", true));
+        if (s.Chance())
+            await s.SendAsync(Editor(s, post), $"POST /p/{post.Id}/event/edit?handler=state&date={date}", ("state", "planned"));
+    }
+
     [Action(1, After = nameof(AddEvent))]
     public static async Task RemoveEvent(Scene s)
     {
@@ -72,17 +86,21 @@ internal static class EventActions
         s.SendAsync(
             who,
             s.Either($"PUT /api/v1/posts/{post.Id}/event/answer", $"POST /p/{post.Id}/event"),
-            ("answer", s.OneOf("going", "maybe", "none"))
+            ("answer", s.OneOf("going", "maybe", "cannot", "none"))
         );
 
     /// <summary>The place is a new word. Exactly the readers of the post find it, until the next change.</summary>
-    private static async Task SaveAsync(Scene s, Meeting meeting)
+    /// <returns>Its first day.</returns>
+    private static async Task<DateOnly> SaveAsync(Scene s, Meeting meeting)
     {
+        var start = Later(s);
         var (post, topic, word) = (meeting.Post, meeting.Post.Topic, s.Model.NewWord());
         await s.SendAsync(
             Editor(s, post),
             $"PUT /api/v1/posts/{post.Id}/event",
-            ("startsAt", Later(s)),
+            ("startsAt", start),
+            ("repeats", meeting.Repeats ? "weekly" : "never"),
+            ("everyWeeks", 2),
             ("place", word),
             ("allDay", s.Chance())
         );
@@ -91,6 +109,7 @@ internal static class EventActions
         s.Model.Expect(word, $"/t/{topic.Id}", p => post.Topic == topic && IsShown(p));
         s.Model.Expect(word, BoardModel.Search, p => IsShown(p) && post is { IsHeld: false, Topic.IsHeld: false });
         s.Model.Expect(word, "/events", p => IsShown(p) && post is { IsHeld: false, Topic.IsHeld: false });
+        return DateOnly.FromDateTime(start.UtcDateTime);
 
         bool IsShown(Person p) => meeting.Word == word && post.Shows(post.Versions[^1], p);
     }
@@ -101,6 +120,8 @@ internal static class EventActions
 
         /// <summary>Its place; null if it was removed.</summary>
         public string? Word { get; set; }
+
+        public bool Repeats { get; set; }
 
         public IEnumerable<string> Addresses =>
             [$"/p/{post.Id}/event", $"/t/{post.Topic.Id}", $"/api/v1/posts/{post.Id}/event/answers", "/", "/events", "/events.ics"];

@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Tests.Histories.Model;
-using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
 
@@ -123,7 +122,9 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         var sides = await timed.OnAsync(stage);
         var made = await sides.A.CallAsync("POST channels/general/topics", new { title = "Launch", body = "All hands" });
         var (topic, post) = ($"{made["id"]}", $"{made["postId"]}");
-        await sides.A.CallAsync($"PUT posts/{post}/event", new { startsAt = In(900), timeZone = "Asia/Tokyo" });
+        await sides.A.CallAsync($"PUT posts/{post}/event", new { startsAt = In(900), timeZone = "Asia/Tokyo", repeats = "monthly" });
+        var first = (await sides.A.CallAsync($"GET posts/{post}/event"))["event"]!["date"];
+        await sides.A.CallAsync($"PUT posts/{post}/event/date", new { date = $"{first}", cancelled = true });
         await sides.A.CallAsync($"PUT posts/{post}/event/answer", new { answer = "going" });
         await sides.A.CallAsync($"PUT topics/{topic}/timers", new { lockAt = In(900), lockDaysAfterAnswer = 3 });
 
@@ -134,25 +135,10 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
 
         foreach (var call in (string[])[$"GET posts/{post}/event", $"GET topics/{topic}/timers"])
             Assert.Equal($"{await sides.A.CallAsync(call)}", $"{await sides.B.CallAsync(call)}");
-        Assert.Equal(before + 1, await RestrictionsAsync());
+        Assert.Equal(before + 2, await RestrictionsAsync());
 
         async Task<int> RestrictionsAsync() =>
             (await sides.B.Replica.AllAsync()).Count(row => row.Table == "restriction" && row["kind"].Contains("events"));
-    }
-
-    [Fact, Trait("Run", "all")]
-    public async Task The_form_for_a_new_topic_offers_an_event_only_to_those_who_can_see_one()
-    {
-        await using var sides = await Sides.StartAsync(stage);
-        using var member = new PlainBrowser(sides.A.Board.Node.Url);
-        await member.SignUpAsync("Carla");
-        foreach (var (channel, isOffered) in new[] { (Sides.Staff, false), ("general", true) })
-        {
-            var made = await sides.A.CallAsync($"POST channels/{channel}/topics", new { title = "Launch", body = "All hands" });
-            await sides.A.CallAsync($"PUT posts/{made["postId"]}/event", new { startsAt = DateTimeOffset.UtcNow.AddDays(9) });
-            await sides.ExchangeAsync();
-            Assert.Equal(isOffered, (await member.GoAsync("/c/general/new")).QuerySelector("#new-event") is not null);
-        }
     }
 
     [Theory, InlineData(true), InlineData(false)]
@@ -256,6 +242,59 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         await sides.A.CallAsync($"POST accounts/{Guid.Parse(member)}/close", new { name = "Ben", posts = "anonymous" });
         await sides.A.Replica.EraseAsync();
         Assert.DoesNotContain(await sides.A.Replica.AllAsync(), row => row.Contents.Contains("event") && row.Contents.Contains(member));
+    }
+
+    [Fact]
+    public async Task People_hear_once_of_a_change_to_a_series_and_only_of_their_own_dates()
+    {
+        // The other tests count the notifications of the shared accounts.
+        await using var sides = await Sides.StartAsync(stage, timed.Clock);
+        var (startsAt, topic) = (In(30), await sides.A.TopicAsync());
+        var post = (Guid)(await sides.A.CallAsync($"GET topics/{topic}/posts"))["items"]![0]!["id"]!;
+        var days = Enumerable.Range(0, 4).Select(week => $"{startsAt.AddDays(7 * week):yyyy-MM-dd}").ToList();
+        var address = $"posts/{post}/event";
+        await sides.A.CallAsync($"PUT {address}", new { startsAt, repeats = "weekly" });
+        foreach (var (date, answer) in days.Zip(["cannot", "going", "maybe"]))
+            await sides.A.CallAsync($"PUT {address}/answer", new { answer, date }, sides.Author);
+        await sides.ExchangeAsync();
+
+        await sides.A.CallAsync($"PUT {address}", new { startsAt, place = "Shed" });
+        await SetAsync(sides.B, days[3], cancelled: true);
+        foreach (var side in sides.Both)
+            await SetAsync(side, days[2], cancelled: true);
+        await SetAsync(sides.B, days[1], cancelled: true);
+        await SetAsync(sides.B, days[1], cancelled: false);
+        await sides.ExchangeAsync();
+        await ExpectAsync(hours: 1, "event-edit", "event-skip");
+        await ExpectAsync(hours: 6, "event-edit", "event-skip");
+        await ExpectAsync(hours: 7 * 24, "event-edit", "event-next", "event-skip");
+
+        await SetAsync(sides.A, days[2], cancelled: false);
+        await sides.ExchangeAsync();
+        await ExpectAsync(hours: 1, "event-back", "event-edit", "event-next", "event-skip");
+
+        // One side cancels a date while the other one moves the post.
+        await SetAsync(sides.B, days[1], cancelled: true);
+        await sides.A.MoveAsync(topic, await sides.A.TopicAsync());
+        await sides.ExchangeAsync();
+        await RunAsync(sides.A, Reminders);
+        await sides.ExchangeAsync();
+        await ExpectAsync(hours: 1, "event-back", "event-edit", "event-next", "event-skip", "event-skip");
+
+        address = $"posts/{await sides.A.IdAsync(post)}/event";
+        await sides.A.CallAsync($"PUT {address}", new { startsAt, lastDate = days[0] });
+        await sides.ExchangeAsync();
+        await ExpectAsync(hours: 1, "event-back", "event-edit", "event-edit", "event-next", "event-skip", "event-skip");
+
+        Task SetAsync(Side side, string date, bool cancelled) => side.CallAsync($"PUT {address}/date", new { date, cancelled });
+
+        async Task ExpectAsync(int hours, params string[] kinds)
+        {
+            await RunAsync(sides.A, Reminders, hours);
+            await RunAsync(sides.B, Reminders);
+            await sides.ExchangeAsync();
+            Assert.Equal(kinds, (await NoticesAsync(sides.B, sides.Author)).Order(StringComparer.Ordinal));
+        }
     }
 
     private static async Task<IEnumerable<string>> NoticesAsync(Side side, Login who) =>

@@ -37,7 +37,7 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
 
     private static readonly string IsValid = $"{Removal.Spares("r")} AND {NameQueries.IsOpen("r.author_id")}",
         IsLatest = new RowOrder(CoreTables.EventAnswer).IsLatest("r"),
-        IsLatestOfDay = new RowOrder(CoreTables.EventDateAnswer).IsLatest("r");
+        IsLatestOfDay = $"r.day <> '' AND {new RowOrder(CoreTables.EventDateAnswer).IsLatest("r")}";
 
     private static readonly ILookup<Guid, StoredAnswer> NoAnswers = Array.Empty<StoredAnswer>().ToLookup(row => row.Post);
 
@@ -113,14 +113,14 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
     private List<StoredAnswer> Read(DbConnection connection, string column, IEnumerable<Guid> ids, string which)
     {
         var where = $"WHERE {column} IN ({EventTable.ListOf(ids)}) AND {IsValid} AND {which}";
-        var sql = $"SELECT id, post_id, author_id, answer, NULL FROM event_answer r {where} AND {IsLatest}";
+        var sql = $"SELECT id, post_id, author_id, answer, '' FROM event_answer r {where} AND {IsLatest}";
         if (feed.Has(CoreTables.EventDateAnswer))
             sql += $" UNION ALL SELECT id, post_id, author_id, answer, day FROM event_date_answer r {where} AND {IsLatestOfDay}";
         return
         [
-            .. from row in connection.QueryOnce<(byte[] Id, byte[] Post, byte[] By, string Answer, string? Day)>(sql)
+            .. from row in connection.QueryOnce<(byte[] Id, byte[] Post, byte[] By, string Answer, string Day)>(sql)
             let day = Repetition.DayOf(row.Day)
-            where day is not null || row.Day is null
+            where day is not null || row.Day.Length == 0
             select new StoredAnswer(Ids.Of(row.Id), Ids.Of(row.Post), merged.Resolve(Ids.Of(row.By)), row.Answer, day),
         ];
     }

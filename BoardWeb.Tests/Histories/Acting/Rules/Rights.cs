@@ -73,11 +73,12 @@ internal sealed partial class Rights(Step step)
             "idea_vote" => Me.Writes && (row["given"] == "0" || VotesFor(row["topic_id"])),
             "participant" => ChangesParticipant(row) || JoinsByMerge(row),
             "topic_tag" or "accepted_answer" => step.Creates("topic", row["topic_id"]) || Renames(Rows.Find("topic", row["topic_id"])),
-            "event_answer" => row["answer"] == "none"
+            "event_answer" or "event_date_answer" => row["answer"] == "none"
                 ? Me.Writes && Me.Sees(PostOf(row))
                 : RespondsTo(PostOf(row)) && IsUnlocked(State.TopicOf(row)),
             "topic_event" when row["state"] != "planned" && IsAuthorOf(PostOf(row)) => true,
-            "poll" or "topic_event" or "answer_round" => step.Creates("post", row["post_id"]) || Edits(PostOf(row)),
+            "event_date" => (row["cancelled"] == "1" && IsAuthorOf(PostOf(row))) || Edits(PostOf(row)),
+            "poll" or "topic_event" or "event_series" or "answer_round" => step.Creates("post", row["post_id"]) || Edits(PostOf(row)),
             "vote" or "secret_vote" => RespondsTo(PostOf(row))
                 && IsUnlocked(State.TopicOf(row))
                 && !(row.Table != "vote" && Me.IsDelegated),
