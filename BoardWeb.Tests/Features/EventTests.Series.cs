@@ -155,7 +155,7 @@ public sealed partial class EventTests
         await ada.CallAsync($"POST topics/{topic}/move", new { title = "Moved", channel = slug });
         post = (Guid)(await ada.CallAsync($"GET posts/{post}"))["movedTo"]!;
         Assert.Equal("1/0/0 0/1/1 cancelled", await DatesAsync());
-        await ada.CallAsync($"POST accounts/{ben.Id}/merge", new { into = ann.Id });
+        await ada.CallAsync($"PUT accounts/{ben.Id}/merge", new { into = ann.Name });
         Assert.Equal("1/0/0 0/1/0 cancelled", await DatesAsync());
         await ann.CallAsync($"DELETE posts/{post}/event/answer");
         Assert.Equal("0/0/0 0/1/0 cancelled", await DatesAsync());

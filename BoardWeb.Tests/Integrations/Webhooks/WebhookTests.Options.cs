@@ -240,6 +240,27 @@ public sealed partial class WebhookTests
     }
 
     [Fact]
+    public async Task A_cancelled_date_of_a_series_does_not_arrive_as_a_cancelled_event()
+    {
+        await using var receiver = await WebhookReceiver.StartAsync();
+        var stage = await stages.BeginAsync();
+        var (_, post) = await stage.TopicAsync("Work party");
+        var startsAt = DateTimeOffset.UtcNow.AddDays(9);
+        var (first, third) = ($"{startsAt:yyyy-MM-dd}", $"{startsAt.AddDays(14):yyyy-MM-dd}");
+        await CallAsync(stage, $"PUT posts/{post}/event", new { startsAt, repeats = "weekly" });
+        await HookAsync(stage, receiver.Url, ["event.changed", "event.answered"]);
+
+        await CallAsync(stage, $"PUT posts/{post}/event/date", new { date = first, cancelled = true });
+        await CallAsync(stage, $"PUT posts/{post}/event/answer", new { answer = "going", date = third });
+        await receiver.WaitAsync(2).WithJobAsync("webhooks", stage.A);
+
+        var data = receiver.Deliveries.ToDictionary(d => d.Type, d => d.Data.GetProperty("event"));
+        var (changed, answered) = (data["event.changed"], data["event.answered"]);
+        Assert.Equal($"False {first}", $"{changed.GetProperty("cancelled")} {changed.GetProperty("cancelledDates")[0]}");
+        Assert.Equal($"{third} 1", $"{answered.GetProperty("date")} {answered.GetProperty("going")}");
+    }
+
+    [Fact]
     public async Task An_edit_of_a_shared_post_names_its_editor_and_only_programs_get_it_days_later()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
