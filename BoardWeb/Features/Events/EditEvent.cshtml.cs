@@ -42,7 +42,7 @@ public sealed class EditEventModel(PostReader posts, EventReader events, EventWr
         if (Plan is { } plan)
             Form = EventForm.Of(plan);
         // An unreadable date must not cancel all of them.
-        if (date is null && !Request.Query.ContainsKey(nameof(date)) && state is EventPlan.Planned or EventPlan.Cancelled or EventPlan.Removed)
+        if (!Request.Query.ContainsKey(nameof(date)) && state is EventPlan.Planned or EventPlan.Cancelled or EventPlan.Removed)
             return Written(Post.Address, await writer.SetStateAsync(User, Post, state, cancel));
         if (date is not { } day || state is not (EventPlan.Planned or EventPlan.Cancelled))
             return BadRequest();

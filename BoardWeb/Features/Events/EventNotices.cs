@@ -79,8 +79,7 @@ internal sealed class EventNotices(
             return;
         var (now, told) = (time.GetUtcNow(), new HashSet<(StoredEvent, long)>());
         var recent = events.Since(now).Union(events.Dated.Where(each => now < Uuid7.TimeOf(each.Id) + AfterEnd));
-        // People also learn of a cancellation if the post was deleted afterwards.
-        foreach (var stored in recent.Where(each => each.IsPublic || each.Plan.State != EventPlan.Planned || each.Plan.CancelledSince(now).Any()))
+        foreach (var stored in recent.Where(MayTell))
         {
             var version = (stored, attendance.VersionOf(stored.Post));
             if (!stored.IsPublic && !_told.Contains(version))
@@ -92,6 +91,9 @@ internal sealed class EventNotices(
                 told.Add(version);
         }
         _told = told;
+
+        // People also learn of a cancellation if the post was deleted afterwards.
+        bool MayTell(StoredEvent each) => each.IsPublic || each.Plan.State != EventPlan.Planned || each.Plan.CancelledSince(now).Any();
     }
 
     /// <summary>A node can cancel an event while another one moves its post. Only the state follows, so no words get new readers.</summary>

@@ -59,12 +59,17 @@ public sealed class EventReader(
     private const int MaxPosts = 200;
 
     /// <summary>The event of a post, on its next date.</summary>
-    public async Task<ListedEvent?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
-        await posts.FindAsync(id, user, cancel) is { } post
-        && PostEvent.Of(post) is { Plan: var plan } found
-        && await topics.FindAsync(post.Topic, user, cancel) is { } topic
-            ? new(topic, post, found, plan.Next(time.GetUtcNow()), Attendance.ByDay((await attendance.OwnAsync(user, cancel))[post.Id], plan))
-            : null;
+    public async Task<ListedEvent?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (
+            await posts.FindAsync(id, user, cancel) is not { } post
+            || PostEvent.Of(post) is not { } found
+            || await topics.FindAsync(post.Topic, user, cancel) is not { } topic
+        )
+            return null;
+        var own = await attendance.OwnAsync(user, cancel);
+        return new(topic, post, found, found.Plan.Next(time.GetUtcNow()), Attendance.ByDay(own[post.Id], found.Plan));
+    }
 
     /// <summary>A page of dates, the earliest first, and the cursor of the next page.</summary>
     public async Task<(List<ListedEvent> Items, Guid? Next)> PageAsync(ClaimsPrincipal user, EventFilter filter, CancellationToken cancel)

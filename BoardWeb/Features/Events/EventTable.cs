@@ -74,7 +74,9 @@ internal static class EventTable
 
     /// <summary>It is equal for equal plans in all languages, and empty for a removed event.</summary>
     public static string TextOf(EventPlan plan) =>
-        plan.IsShown ? $"{TextOf(plan.Repeats)}{plan.State} {plan.StartsAt:O} {plan.EndsAt:O} {plan.IsAllDay} {plan.Zone} {plan.Place}" : "";
+        plan.IsShown
+            ? $"{TextOf(plan.Repeats)}{plan.State} {plan.StartsAt:O} {plan.EndsAt:O} {plan.IsAllDay} {plan.Zone} {plan.Place}"
+            : "";
 
     public static string ListOf(IEnumerable<Guid> ids) => string.Join(',', ids.Select(id => $"0x{id:N}"));
 
