@@ -42,7 +42,12 @@ public sealed partial class EventTests
     public void A_series_keeps_its_time_on_the_clocks_and_skips_no_month(string typed, string expected)
     {
         var fields = typed.Split('|');
-        var form = new EventForm(fields[0], fields[1], fields[2], "", "Berlin", "") { Repeats = fields[3], Weeks = fields[4], LastDate = fields[5] };
+        var form = new EventForm(fields[0], fields[1], fields[2], "", "Berlin", "")
+        {
+            Repeats = fields[3],
+            Weeks = fields[4],
+            LastDate = fields[5],
+        };
         var (plan, refusal) = form.Read().Body!.Read(null, NewYear);
         var dates = plan?.DatesSince(NewYear).Take(4).ToList() ?? [];
         var starts = string.Join(", ", dates.Select(date => date.StartsAt.ToString("MM-dd HH:mm", CultureInfo.InvariantCulture)));
@@ -50,7 +55,9 @@ public sealed partial class EventTests
         if (plan is null)
             return;
         Assert.Equal(plan, EventForm.Of(plan).Read().Body!.Read(plan, dates[1].OverAt).Plan);
-        Assert.All(dates, date => Assert.Equal((date, true, false), (plan.Next(date.StartsAt), plan.HasDate(date.Day), plan.HasDate(date.Day.AddDays(1)))));
+        Assert.All(dates, date =>
+            Assert.Equal((date, true, false), (plan.Next(date.StartsAt), plan.HasDate(date.Day), plan.HasDate(date.Day.AddDays(1))))
+        );
         Assert.Equal(plan.Repeats!.LastDate is not null, plan.OverAt == dates[^1].OverAt);
     }
 
@@ -58,7 +65,11 @@ public sealed partial class EventTests
     public void A_program_that_knows_no_series_can_send_back_what_it_has_read()
     {
         var start = new DateTimeOffset(2030, 1, 31, 9, 0, 0, TimeSpan.FromHours(1));
-        Assert.Contains("time zone", new EventBody(start, Repeats: "monthly").Read(null, NewYear).Refusal!.Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "time zone",
+            new EventBody(start, Repeats: "monthly").Read(null, NewYear).Refusal!.Reason,
+            StringComparison.Ordinal
+        );
         var plan = new EventBody(start, TimeZone: "Europe/Berlin", Repeats: "monthly", LastDate: "2030-12-31").Read(null, NewYear).Plan!;
         var now = start.AddDays(10);
 
@@ -103,7 +114,9 @@ public sealed partial class EventTests
 
         var after = (await ReadCalendarAsync(ann, "/events.ics")).Where(each => $"{each!["summary"]}" == title).ToList();
         Assert.Equal(
-            days.Zip(["12 h CONFIRMED", "11 h CONFIRMED", "12 h CANCELLED"], (day, rest) => $"{day} 01:00:00 to {day} 13:00:00, {rest} Shed"),
+            days.Zip(["12 h CONFIRMED", "11 h CONFIRMED", "12 h CANCELLED"], (day, rest) =>
+                $"{day} 01:00:00 to {day} 13:00:00, {rest} Shed"
+            ),
             after.Select(each => $"{each!["time"]} {each["status"]} {each["location"]}")
         );
         Assert.Equal(before.Select(UidOf).Distinct(), after.Select(UidOf));
@@ -142,7 +155,10 @@ public sealed partial class EventTests
         Assert.Empty(await ben.ListAsync($"posts/{post}/event/answers?date={days[1]}", "name"));
         Assert.Equal([ben.Name], await ben.ListAsync($"posts/{post}/event/answers?date={days[1]}&cannot=true", "name"));
         Assert.Equal(["going"], await ben.ListAsync("events?mine=true", "answer"));
-        Assert.Contains(RestrictionKind.Series, RestrictionKind.Loss(await stage.A.Service<BoardDatabase>().ReadAsync(RestrictionKind.UsedOn), 23));
+        Assert.Contains(
+            RestrictionKind.Series,
+            RestrictionKind.Loss(await stage.A.Service<BoardDatabase>().ReadAsync(RestrictionKind.UsedOn), 23)
+        );
 
         await mona.CallAsync($"PUT posts/{post}/event/date", new { date = days[0], cancelled = true });
         await ann.CallAsync($"PUT posts/{post}/event/answer", new { answer = "maybe" });

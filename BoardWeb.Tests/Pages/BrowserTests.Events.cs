@@ -51,7 +51,15 @@ public sealed partial class BrowserTests
         await Assertions.Expect(guest.Locator("event-card")).ToContainTextAsync("0 going, 1 cannot");
         await CheckAsync(page, "event-topic");
         var address = (await page.Locator("event-card .meta:last-child a").First.GetAttributeAsync("href"))!;
-        foreach (var (path, name) in new[] { (address, "people"), ($"{address.Split('?')[0]}/edit", "edit"), ("/events", "list"), ("/", "front") })
+        foreach (
+            var (path, name) in new[]
+            {
+                (address, "people"),
+                ($"{address.Split('?')[0]}/edit", "edit"),
+                ("/events", "list"),
+                ("/", "front"),
+            }
+        )
         {
             await VisitAsync(page, path);
             await CheckAsync(page, $"event-{name}");

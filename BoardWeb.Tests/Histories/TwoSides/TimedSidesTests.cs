@@ -122,7 +122,15 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         var sides = await timed.OnAsync(stage);
         var made = await sides.A.CallAsync("POST channels/general/topics", new { title = "Launch", body = "All hands" });
         var (topic, post) = ($"{made["id"]}", $"{made["postId"]}");
-        await sides.A.CallAsync($"PUT posts/{post}/event", new { startsAt = In(900), timeZone = "Asia/Tokyo", repeats = "monthly" });
+        await sides.A.CallAsync(
+            $"PUT posts/{post}/event",
+            new
+            {
+                startsAt = In(900),
+                timeZone = "Asia/Tokyo",
+                repeats = "monthly",
+            }
+        );
         var first = (await sides.A.CallAsync($"GET posts/{post}/event"))["event"]!["date"];
         await sides.A.CallAsync($"PUT posts/{post}/event/date", new { date = $"{first}", cancelled = true });
         await sides.A.CallAsync($"PUT posts/{post}/event/answer", new { answer = "going" });

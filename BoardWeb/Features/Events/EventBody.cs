@@ -108,7 +108,10 @@ public sealed record EventBody(
         if (kind == Repetition.Never || (kind is null && string.IsNullOrEmpty(LastDate)))
             return (null, null);
         if (kind is null || !Repetition.Kinds.Contains(kind))
-            return (null, Refusal.Invalid("repeats", T["Events.RepeatsInvalid", string.Join(", ", Repetition.Kinds.Prepend(Repetition.Never))]));
+            return (
+                null,
+                Refusal.Invalid("repeats", T["Events.RepeatsInvalid", string.Join(", ", Repetition.Kinds.Prepend(Repetition.Never))])
+            );
         var lastDate = LastDate is null ? before?.LastDate : Repetition.DayOf(LastDate);
         if (lastDate is null && !string.IsNullOrEmpty(LastDate))
             return (null, Refusal.Invalid("lastDate", T["Events.TimeInvalid"]));

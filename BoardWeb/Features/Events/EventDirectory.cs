@@ -99,6 +99,6 @@ public sealed class EventDirectory(BoardDatabase database, ChangeFeed feed, Topi
         public ILookup<Guid, StoredEvent> ByTopic { get; } = all.ToLookup(each => each.Topic);
 
         public (StoredEvent Event, DateTimeOffset OverAt)[] LastFirst { get; } =
-            [.. all.Select(each => (Event: each, each.OverAt)).OrderByDescending(each => each.OverAt)];
+        [.. all.Select(each => (Event: each, each.OverAt)).OrderByDescending(each => each.OverAt)];
     }
 }

@@ -19,8 +19,7 @@ public sealed record StoredEvent(Guid Id, Guid Post, Guid By, EventPlan Plan, Gu
     public Guid LastChange { get; init; } = Id;
 
     /// <summary>When it leaves the lists. A series that was cancelled or removed does not stay forever.</summary>
-    public DateTimeOffset OverAt =>
-        Plan is { Repeats: not null, State: not EventPlan.Planned } && End < Plan.OverAt ? End : Plan.OverAt;
+    public DateTimeOffset OverAt => Plan is { Repeats: not null, State: not EventPlan.Planned } && End < Plan.OverAt ? End : Plan.OverAt;
 
     private DateTimeOffset End => From(Uuid7.TimeOf(Id)) + EventFilter.ListedAhead;
 

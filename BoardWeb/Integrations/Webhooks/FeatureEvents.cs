@@ -45,10 +45,7 @@ public sealed class FeatureEvents(
 
     /// <summary>Null if the row or its post is missing.</summary>
     internal Task<Guid?> PostOfAsync(FeatureEvent type, Guid row, CancellationToken cancel) =>
-        database.ReadAsync(
-            c => Readable.Where(each => each.Name == type.Name).Max(each => each.Query.PostOf(c, each.Table, row)),
-            cancel
-        );
+        database.ReadAsync(c => Readable.Where(each => each.Name == type.Name).Max(each => each.Query.PostOf(c, each.Table, row)), cancel);
 
     internal async Task<EventDetail?> DescribeAsync(FeatureEvent type, EventRow row, CancellationToken cancel) =>
         await type.DescribeAsync(row with { Topic = (await parts.DescribeAsync([row.Topic], cancel))[0] }, cancel);
