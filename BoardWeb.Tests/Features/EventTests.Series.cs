@@ -78,6 +78,31 @@ public sealed partial class EventTests
         Assert.Equal(plan with { Place = "Shed" }, changed);
         Assert.Equal("28 Feb 2030, 09:00 (Europe/Berlin) · Shed · monthly on day 31, until 31 Dec 2030", changed.InWords(now));
         Assert.Null(new EventBody(start, LastDate: "").Read(plan, now).Plan!.Repeats!.LastDate);
+
+        var skipped = plan with { CancelledDays = new([new(2030, 4, 30)]) };
+        Assert.Equal(skipped, new EventBody(skipped.On(new(2030, 4, 30)).StartsAt, Cancelled: true).Read(skipped, now).Plan);
+        Assert.Equal(plan with { StartsAt = start.AddHours(1) }, new EventBody(plan.Next(now).StartsAt.AddHours(1)).Read(plan, now).Plan);
+    }
+
+    [Fact]
+    public void An_event_keeps_its_zone_when_it_begins_to_repeat_and_its_next_date_when_it_stops()
+    {
+        var start = NewYear.AddDays(4).AddHours(8);
+        var single = new EventBody(start, TimeZone: "Europe/Berlin").Read(null, NewYear).Plan!;
+        var series = new EventBody(start, Repeats: "weekly").Read(single, NewYear).Plan!;
+        Assert.Equal("Europe/Berlin", series.Zone);
+
+        var ended = (EventForm.Of(series) with { Repeats = "" }).Read().Body!.Read(series, start.AddDays(10)).Plan!;
+
+        Assert.Equal(start.AddDays(14), ended.StartsAt);
+        Assert.Null(ended.Repeats);
+    }
+
+    [Fact]
+    public void An_imported_event_that_lasts_for_ages_has_its_date()
+    {
+        var plan = new EventPlan(EventPlan.Planned, NewYear, NewYear.AddYears(6000), false, "", "");
+        Assert.Equal(plan, plan.Next(NewYear));
     }
 
     [Fact]

@@ -97,9 +97,9 @@ public sealed partial class EventTests(MariaDbStage ring, MySqlStage mysql)
         await ann.CallAsync($"PUT {address}", plan);
         await ann.RefusedAsync(422, $"PUT {address}/answer", new { answer = "yes" });
         await ann.CallAsync($"PUT {address}/answer", new { answer = "going" });
-        Assert.Contains(
-            $"{plan.place} · 1 going",
-            (await ann.Browser.GoAsync("/events?mine=true")).QuerySelector("event-card")!.TextContent
+        Assert.Equal(
+            [plan.place, "1 going · Add to calendar"],
+            (await ann.Browser.GoAsync("/events?mine=true")).QuerySelectorAll("event-card .meta").Select(line => line.TextContent)
         );
         Assert.DoesNotContain(ann.Name, await guest.GetStringAsync("/events.ics"));
 

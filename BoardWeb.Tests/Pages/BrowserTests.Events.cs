@@ -22,7 +22,7 @@ public sealed partial class BrowserTests
         );
         await using var browser = page.Context;
         await using var other = guest.Context;
-        var year = DateTime.UtcNow.Year + 1;
+        var year = DateTime.UtcNow.Year + 2;
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
         var (_, earlier) = await ada.TopicAsync("general", "Work day");
         await ada.CallAsync($"PUT posts/{earlier}/event", new { startsAt = DateTimeOffset.UtcNow.AddDays(9) });

@@ -290,9 +290,9 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         await ExpectAsync(hours: 1, "event-back", "event-edit", "event-next", "event-skip", "event-skip");
 
         address = $"posts/{await sides.A.IdAsync(post)}/event";
-        await sides.A.CallAsync($"PUT {address}", new { startsAt, lastDate = days[0] });
+        await sides.A.CallAsync($"PUT {address}", new { startsAt, lastDate = days[1] });
         await sides.ExchangeAsync();
-        await ExpectAsync(hours: 1, "event-back", "event-edit", "event-edit", "event-next", "event-skip", "event-skip");
+        await ExpectAsync(hours: 1, "event-back", "event-edit", "event-edit", "event-next", "event-skip", "event-skip", "event-skip");
 
         Task SetAsync(Side side, string date, bool cancelled) => side.CallAsync($"PUT {address}/date", new { date, cancelled });
 

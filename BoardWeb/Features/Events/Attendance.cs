@@ -85,7 +85,7 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
         // Blocks are private, so an administrator's token for the person must not show their effect.
         var ignored = await ignoring.OfAsync(Identity.IsDelegated(user) ? null : Identity.AccountOf(user), cancel);
         var (plan, day) = (listed.Event.Plan, listed.Date.Day);
-        var rows = Counting(await database.ReadAsync(c => Of(c, [listed.Post.Id]), cancel), plan)
+        var rows = Counting(await database.ReadAsync(c => Read(c, "post_id", [listed.Post.Id], IsInRound, day), cancel), plan)
             .Where(row => row.DayIn(plan) == day && answers.Contains(row.Answer) && !ignored.Contains(row.Account))
             .Where(row => RowOrder.IsAfter(before ?? Guid.AllBitsSet, row.Id))
             .Take(limit + 1)
@@ -110,12 +110,14 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
     internal List<StoredAnswer> OfEarlierRounds(DbConnection connection, Guid post) =>
         Read(connection, "post_id", [post], $"NOT {IsInRound}");
 
-    private List<StoredAnswer> Read(DbConnection connection, string column, IEnumerable<Guid> ids, string which)
+    /// <param name="only">Leaves out the answers that name another day.</param>
+    private List<StoredAnswer> Read(DbConnection connection, string column, IEnumerable<Guid> ids, string which, DateOnly? only = null)
     {
+        var ofDay = only is null ? IsLatestOfDay : $"r.day = '{Repetition.TextOf(only)}' AND {IsLatestOfDay}";
         var where = $"WHERE {column} IN ({EventTable.ListOf(ids)}) AND {IsValid} AND {which}";
         var sql = $"SELECT id, post_id, author_id, answer, '' FROM event_answer r {where} AND {IsLatest}";
         if (feed.Has(CoreTables.EventDateAnswer))
-            sql += $" UNION ALL SELECT id, post_id, author_id, answer, day FROM event_date_answer r {where} AND {IsLatestOfDay}";
+            sql += $" UNION ALL SELECT id, post_id, author_id, answer, day FROM event_date_answer r {where} AND {ofDay}";
         return
         [
             .. from row in connection.QueryOnce<(byte[] Id, byte[] Post, byte[] By, string Answer, string Day)>(sql)

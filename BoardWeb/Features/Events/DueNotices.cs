@@ -42,7 +42,13 @@ internal static class DueNotices
         if (date.OverAt <= now)
             yield break;
         if (RowOrder.IsAfter(stored.Id, answer.Id) && stored.By != to && changed + AfterChange <= now)
-            yield return new(plan.State == EventPlan.Planned ? EventNotices.Changed : EventNotices.Cancelled, to, changed);
+        {
+            if (plan.State != EventPlan.Planned || !(plan.Repeats?.LastDate < day))
+                yield return new(plan.State == EventPlan.Planned ? EventNotices.Changed : EventNotices.Cancelled, to, changed);
+            // The series now ends earlier. The time of the answer keeps later changes from saying that again.
+            else if (!date.IsCancelled)
+                yield return new(EventNotices.DateCancelled, to, Uuid7.TimeOf(answer.Id), day);
+        }
         if (plan.State != EventPlan.Planned || !plan.HasDate(day))
             yield break;
         if (

@@ -43,9 +43,10 @@ public sealed record EventBody(
     public (EventPlan? Plan, Refusal? Refusal) Read(EventPlan? before, DateTimeOffset now)
     {
         var (repeats, wrongRepetition) = ReadRepetition(before?.Repeats);
-        var (zone, zoneFault) = ReadZone(TimeZone ?? (repeats is not null && before?.Repeats is not null ? before.Zone : null));
+        var (zone, zoneFault) = ReadZone(TimeZone ?? (repeats is null ? null : before?.Zone));
         // An offset does not say when summer time begins.
-        if (repeats is not null && before?.Repeats is null && zone == "" && AllDay != true && StartsAt is { Offset.Ticks: not 0 })
+        var hasNoZone = zone.Length == 0 && AllDay != true && before is not { Repeats: not null, IsAllDay: false };
+        if (repeats is not null && hasNoZone && StartsAt is { Offset.Ticks: not 0 })
             zoneFault ??= T["Events.ZoneMissing"];
         var place = UserText.OneLine(UserText.ForXml(Place ?? "")).Trim();
         var refusal = Refusal.OfFields(
@@ -66,9 +67,8 @@ public sealed record EventBody(
             AllDay == true || zone == "UTC" ? "" : zone,
             place
         );
-        // Programs send back the next date that they have read. That does not begin the series anew.
-        if (before?.Repeats is { } rule && repeats == rule with { LastDate = repeats?.LastDate } && HasTimesOf(plan, before.Next(now)))
-            plan = plan with { StartsAt = before.StartsAt, EndsAt = before.EndsAt };
+        if (before?.Repeats is not null)
+            plan = InSeries(plan, repeats, before, now);
         var isNewStart = repeats is null ? plan.StartsAt != before?.StartsAt : plan.Day != before?.Day;
         if (plan.OverAt <= now && isNewStart)
             return (null, Refusal.Invalid("startsAt", T["Events.InThePast"]));
@@ -99,6 +99,22 @@ public sealed record EventBody(
         if (before?.UndatedDay is not null || plan.Repeats is null)
             return before?.UndatedDay;
         return before is not null && (before.OverAt <= now || plan.HasDate(before.Day)) ? before.Day : plan.Day;
+    }
+
+    /// <summary>Programs send back a date that they have read, and the form the first date. Neither must lose the other dates.</summary>
+    private EventPlan InSeries(EventPlan plan, Repetition? repeats, EventPlan before, DateTimeOffset now)
+    {
+        if (repeats is null)
+            return plan.Day == before.Day && plan.OverAt <= now ? plan.On(before.Next(now).Day) : plan;
+        if (repeats with { LastDate = before.Repeats!.LastDate } != before.Repeats || !before.HasDate(plan.Day))
+            return plan;
+        // With the repetition, a later date postpones the start.
+        if (Repeats is not null && !HasTimesOf(plan, before.Next(now)))
+            return plan;
+        var date = before.On(plan.Day);
+        var first = HasTimesOf(plan, date) ? before : plan.On(before.Day);
+        var state = plan.IsCancelled && date.IsCancelled ? before.State : plan.State;
+        return plan with { State = state, StartsAt = first.StartsAt, EndsAt = first.EndsAt };
     }
 
     /// <returns>Null and no refusal if it does not repeat.</returns>

@@ -113,7 +113,9 @@ internal sealed class EventNotices(
         if (days.Count == 0)
             return;
         var changes = await database.ReadAsync(c => SeriesTables.Changes(c, feed, [ended.Post, copy.Id]), cancel);
-        // A later change of the date at the new place counts.
+        var start = AnswerRounds.StartOf(await database.ReadAsync(c => AnswerRounds.OfEvents.Read(c, feed, [copy.Id]), cancel));
+        // A later change of the date at the new place counts, and so does an event that began anew there.
+        changes.RemoveAll(change => Uuid7.TimeOf(change.Id) < start);
         days.RemoveAll(day => changes.FindLast(change => change.Day == day)?.Post != ended.Post);
         if (days.Count > 0)
             await writes.WriteAsync(

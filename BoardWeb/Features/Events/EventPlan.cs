@@ -81,8 +81,10 @@ public sealed record EventPlan(string State, DateTimeOffset StartsAt, DateTimeOf
     /// <summary>The dates that are not over at this time, earliest first, also cancelled ones. There can be thousands.</summary>
     public IEnumerable<EventPlan> DatesSince(DateTimeOffset since)
     {
+        if (Repeats is null)
+            return OverAt > since ? [On(Day)] : [];
         var earliest = since - ((EndsAt ?? StartsAt) - StartsAt) - (2 * WholeDay);
-        return (Repeats?.Days(Day, DateOnly.FromDateTime(earliest.UtcDateTime)) ?? [Day]).Select(On).Where(date => date.OverAt > since);
+        return Repeats.Days(Day, DateOnly.FromDateTime(earliest.UtcDateTime)).Select(On).Where(date => date.OverAt > since);
     }
 
     /// <summary>The first date that is neither over nor cancelled. Without one, the first that is not over, or else the last.</summary>
