@@ -139,6 +139,51 @@ public sealed class RepetitionTests(ITestOutputHelper output)
         Assert.Equal(_board.Recent[0].Post, Assert.Single(wave, post => WaveGroups.MayBeHonest(post, wave)).Post);
     }
 
+    [Theory]
+    [InlineData("LIST", "\n- ", true)]
+    [InlineData("LIST", "\n- ", false)]
+    [InlineData("LIST", ", ", true)]
+    [InlineData("NOISE\n\nLIST", "\n1. ", true)]
+    [InlineData("LIST\n\nNOISE", "\n", true)]
+    public void A_list_that_grows_within_a_topic_passes(string form, string separator, bool copiesLatest)
+    {
+        const string Begun = "Buffet for the summer party: Lena brings potato salad, Marek brings grilled sausages";
+        var list = Begun.Replace(", ", separator, StringComparison.Ordinal).Replace(": ", ":" + separator, StringComparison.Ordinal);
+        Assert.False(_board.Holds(list, topic: "buffet"));
+        for (var i = 0; i < 15; i++)
+        {
+            var longer = $"{list}{separator}{_ads.Noise(1)} brings {_ads.Noise(2)}";
+            Assert.False(_board.Holds(form.Replace("NOISE", _ads.Noise(2)).Replace("LIST", longer), topic: "buffet"), $"Copy {i} is held.");
+            list = copiesLatest ? longer : list;
+        }
+
+        Assert.True(_board.Holds($"{list}{separator}Ann brings https://shop.example/", topic: "buffet"));
+        Assert.True(_board.Holds($"{list}{separator}Ann brings sales@shop.example", topic: "buffet"));
+        Assert.True(_board.Holds($"{list}{separator}Ann brings lemonade", topic: "elsewhere"));
+    }
+
+    [Fact]
+    public void People_fill_in_the_lines_of_a_list()
+    {
+        var lines = "Monday Tuesday Wednesday Thursday Friday Saturday Sunday".Split(' ').Select(day => $"{day} watch:").ToArray();
+        for (var i = 0; i < lines.Length; i++)
+        {
+            lines[i] += $" {_ads.Noise(1)}";
+            Assert.False(_board.Holds(string.Join('\n', lines), topic: "rota"));
+        }
+    }
+
+    [Theory]
+    [InlineData(". ")]
+    [InlineData("\n- ")]
+    public void At_most_five_of_200_variations_without_a_link_pass_within_one_topic(string separator) =>
+        Assert.All(Advertisements.Templates.Keys, template =>
+        {
+            var board = new Replay();
+            var texts = Enumerable.Range(0, 200).Select(_ => _ads.Next(template, "no-link").Replace(". ", separator));
+            Assert.InRange(texts.Count(text => !board.Holds(text, topic: "one")), 1, 5);
+        });
+
     [Fact]
     public void An_approved_text_does_not_carry_an_advertisement()
     {

@@ -11,7 +11,8 @@ public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Ma
 {
     /// <summary>They limit a print to about 5 KB.</summary>
     private const int MaxWords = 600,
-        MaxLeads = 50;
+        MaxLeads = 50,
+        MaxEntries = 200;
 
     /// <summary>So many words before a lead belong to it.</summary>
     private const int PitchWords = 20;
@@ -25,6 +26,9 @@ public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Ma
     /// <summary>All leads of the whole text, also those that emails have in passing: the contacts in quotes, signatures and headers.
     /// </summary>
     public Marks Named { get; private init; } = Leads;
+
+    /// <summary>Its own lines, and their parts between commas, each as one mark. For <see cref="GrowingList"/>.</summary>
+    public Marks Entries { get; private init; } = Marks.None;
 
     /// <summary>With what counts of <see cref="Cited"/>.</summary>
     public TextPrint Whole => Cited is null ? this : field ??= With(Cited, Words.Count < FewWords) with { Named = Named };
@@ -45,7 +49,13 @@ public sealed partial record TextPrint(Marks Words, Marks Pairs, Marks Leads, Ma
         Spam.Leads.Take(Plain(markdown), ownHost, withContacts: true, named);
         var print = OfPart(own.ToString(), ownHost, withContacts: true);
         var rest = cited.Length > 0 ? OfPart(cited.ToString(), ownHost, withContacts: false) : null;
-        return print with { Cited = rest, Named = Marks.Of(named, MaxLeads).With(print.Leads).With(rest?.Leads ?? Marks.None) };
+        var entries = Plain(own.ToString()).Split(['\n', ',', ';', '、', '，']).Select(entry => string.Join(' ', TellingWords.In(entry)));
+        return print with
+        {
+            Cited = rest,
+            Named = Marks.Of(named, MaxLeads).With(print.Leads).With(rest?.Leads ?? Marks.None),
+            Entries = Marks.Of(entries.Where(entry => entry.Length > 0), MaxEntries),
+        };
     }
 
     public TextPrint Without(TextPrint other) =>

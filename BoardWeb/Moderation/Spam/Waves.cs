@@ -6,7 +6,7 @@ using Connect.BoardWeb.Forum.Topics;
 
 namespace Connect.BoardWeb.Moderation.Spam;
 
-/// <param name="Heading">The title, tags and poll of the topic that it opens; empty for a reply.</param>
+/// <param name="Heading">The title, tags and poll of the topic that it opens; for a reply, in which topic it is.</param>
 /// <param name="MayBeHonest">It is not selected at first (<see cref="WaveGroups.MayBeHonest"/>).</param>
 public sealed record WavePost(PostView Post, string Heading, bool MayBeHonest);
 
@@ -59,7 +59,7 @@ public sealed class Waves(
             if (found.GetValueOrDefault(sample.Post) is not { } post)
                 continue;
             var opened = openings.Contains(post.Id) ? places[post.Topic] : null;
-            var heading = opened?.Title ?? "";
+            var heading = opened?.Title ?? T["HeldPost", places.GetValueOrDefault(post.Topic)?.Title ?? T["ATopic"]];
             foreach (var part in parts)
                 heading += " " + await part.TextAsync(post, opened, cancel);
             var isOfOthers = post.Contribution is not null;
