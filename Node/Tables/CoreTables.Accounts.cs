@@ -68,6 +68,28 @@ public static partial class CoreTables
         Grants = "x.scopes <> '' AND EXISTS (SELECT 1 FROM api_token_grant e WHERE e.token_id = x.token_id AND e.id < x.id)",
     };
 
+    /// <summary>No <see cref="ApiToken"/>, because earlier releases give all rights to one whose scope they do not know.</summary>
+    public static readonly Table CalendarAddress = new()
+    {
+        Name = "calendar_address",
+        Step = 25,
+        Columns =
+        [
+            Id("account_id"),
+            Text("key_hash", 2 * HashBytes).Code().NotExported(),
+            Text("sealed_key", MaxShortSecret).Code().NotExported(),
+            Flag("usable"),
+        ],
+        Key = ["account_id", "key_hash"],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = new("calendar-address"),
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+        Grants = "x.usable",
+    };
+
     public static readonly Table ExternalLogin = new()
     {
         Name = "external_login",

@@ -60,6 +60,21 @@ public static partial class CoreTables
         Grants = Table.Never,
     };
 
+    public static readonly Table AnnouncementFile = new()
+    {
+        Name = "announcement_file",
+        Step = 25,
+        Columns = [Id("announcement_id"), Id("file_id")],
+        Owner = null,
+        Needs = (Right.Announce, null),
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+        Grants = Table.Never,
+    };
+
     public static readonly Table MailingSent = new()
     {
         Name = "mailing_sent",

@@ -6,6 +6,32 @@ namespace Connect.Node.Tables;
 // Invitations that the board sends by email.
 public static partial class CoreTables
 {
+    /// <summary>In characters.</summary>
+    public const int MaxInvitationText = 2000;
+
+    /// <summary>It can name the invited person, so it is erased with their address.</summary>
+    public static readonly Table InvitationText = new()
+    {
+        Name = "invitation_text",
+        Step = 25,
+        Columns = [Id("invitation_id"), Id("mail_id"), Text("body", MaxInvitationText).Words()],
+        Owner = null,
+        Needs = (Right.InviteByMail, null),
+        Place = Place.Internal,
+        Export = null,
+        Erasure =
+        [
+            Erasure.Wherever(Erasure.Account, ErasureSql.IsMailToClosedAccount) with
+            {
+                Needs = RestrictionKind.Traces,
+            },
+            new(Erasure.InvitedAddress, "mail_id") { Needs = RestrictionKind.InvitedAddresses },
+        ],
+        Move = Move.Stays,
+        Followed = null,
+        Grants = Table.Never,
+    };
+
     public static readonly Table InvitationMail = new()
     {
         Name = "invitation_mail",

@@ -291,6 +291,7 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
                         new NewRow(next(), CoreTables.SignUpAnswer, [ann.Id, "Which boat?", _words["sign_up_answer.answer"]]),
                         new NewRow(link, CoreTables.Invitation, [ben.Id, new byte[32], "", label, 1L, 1, null, Guid.Empty]),
                         new NewRow(next(), CoreTables.InvitationMail, [link, _words["invitation_mail.address"], "en", "due"]),
+                        new NewRow(next(), CoreTables.InvitationText, [link, next(), _words["invitation_text.body"]]),
                         new NewDecision(next(), link, BoardWeb.Data.InvitationTable.Used, "", ann.Id, ""),
                         new NewPasskey(next(), ann.Id, new byte[32], [1], [1], _words["passkey.label"], false),
                         new NewRow(next(), CoreTables.PersonNote, [ann.Id, next(), ben.Id, _words["person_note.body"]]),

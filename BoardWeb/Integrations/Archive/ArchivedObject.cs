@@ -40,7 +40,7 @@ internal static class ArchivedObject
     /// <exception cref="FormatException">A field is missing or invalid. The message is shown to the user.</exception>
     public static ImportedRow Read(Table table, Guid id, JsonElement item)
     {
-        object?[] values = [.. table.Columns.Select(column => column.Field is null ? null : Read(column, item))];
+        object?[] values = [.. table.Columns.Select(column => column.Field is null ? "" : Read(column, item))];
         // Many authors of emails have the same name, and so do all closed accounts. A unique key shows them without a suffix.
         if (table == CoreTables.Account && values[0] is string name)
             values = [name, HasOwnKey(id, name) ? $"{NameQueries.Unkeyed}{id:N}" : AccountName.KeyOf(name)];

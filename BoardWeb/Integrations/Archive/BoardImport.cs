@@ -153,6 +153,7 @@ public sealed class BoardImport(
     private static string? RestrictionOf(NewRow row) =>
         row switch
         {
+            _ when row.Table == CoreTables.CalendarAddress => RestrictionKind.Calendars,
             _ when row.Table == CoreTables.AnswerRound => RestrictionKind.Rounds,
             _ when row.Table == CoreTables.TopicEvent => RestrictionKind.Events,
             _ when row.Table == CoreTables.EventSeries => RestrictionKind.Series,
