@@ -14,12 +14,12 @@ public sealed partial record LinkPreview(string Title, string Description, strin
 {
     /// <summary>The preview of a post, with its first picture.</summary>
     /// <param name="title">The title of the topic.</param>
-    public static LinkPreview Of(string title, PostView? post) =>
+    public static LinkPreview Of(string title, PostView? post, DateTimeOffset now) =>
         post is null || post.IsDeleted
             ? new(title, "", "article")
             : new(
                 title,
-                T["ExcerptBy", post.Byline, Excerpt.Of(post.ShownBody).Text],
+                T["ExcerptBy", post.Byline, WholePost.ExcerptOf(post, now)],
                 "article",
                 Image().Match(post.HtmlWithoutSpoilers) is { Success: true } image ? image.Groups[1].Value : null
             );

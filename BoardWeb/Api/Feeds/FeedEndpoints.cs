@@ -1,5 +1,6 @@
 using System.ServiceModel.Syndication;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Channels;
@@ -41,7 +42,7 @@ public static class FeedEndpoints
             board.Current.Title,
             BoardDescription.Of(board.Current.Title, board.Current.Welcome),
             DateTimeOffset.UnixEpoch,
-            recent.Select(t => Item(t, root))
+            await ItemsAsync(context, recent, root)
         );
     }
 
@@ -65,7 +66,7 @@ public static class FeedEndpoints
             channel.Title,
             channel.Description,
             channel.CreatedAt,
-            recent.Select(t => Item(t, root))
+            await ItemsAsync(context, recent, root)
         );
     }
 
@@ -75,6 +76,7 @@ public static class FeedEndpoints
         TopicReader topics,
         PostReader posts,
         NodeSettings settings,
+        TimeProvider time,
         CancellationToken cancel
     )
     {
@@ -95,7 +97,7 @@ public static class FeedEndpoints
                 {
                     Id = IdOf(p.Id),
                     Title = Plain(T["FeedPostIn", p.Byline, found.Title]),
-                    Content = SyndicationContent.CreateHtmlContent(FileAddress.Absolute(p.HtmlWithoutSpoilers, root)),
+                    Content = SyndicationContent.CreateHtmlContent(FileAddress.Absolute(WholePost.HtmlOf(p, time.GetUtcNow()), root)),
                     Authors = { Person(p.Writer) },
                     Links = { SyndicationLink.CreateAlternateLink(new Uri(root, $"/t/{found.Id}?at={p.Id}#p-{p.Id}")) },
                     PublishDate = p.CreatedAt,
@@ -104,12 +106,25 @@ public static class FeedEndpoints
         );
     }
 
-    private static SyndicationItem Item(TopicView topic, Uri root) =>
+    /// <summary>Each topic has the details of its first post.</summary>
+    private static async Task<IEnumerable<SyndicationItem>> ItemsAsync(HttpContext context, IReadOnlyList<TopicView> topics, Uri root)
+    {
+        var (services, cancel) = (context.RequestServices, context.RequestAborted);
+        var first = await services
+            .GetRequiredService<BoardDatabase>()
+            .ReadAsync(c => FirstPost.Of(c, [.. topics.Select(t => t.Id)]), cancel);
+        var posts = await services.GetRequiredService<PostReader>().FindAsync(first, Identity.Guest, cancel);
+        var now = services.GetRequiredService<TimeProvider>().GetUtcNow();
+        var details = posts.Values.ToLookup(post => post.Topic, post => WholePost.DetailsOf(post, now));
+        return topics.Select(topic => Item(topic, details[topic.Id].FirstOrDefault(), root));
+    }
+
+    private static SyndicationItem Item(TopicView topic, string? details, Uri root) =>
         new()
         {
             Id = IdOf(topic.Id),
             Title = Plain(topic.Title),
-            Summary = Plain(T["FeedLastPost", topic.LastAuthor]),
+            Summary = Plain((string.IsNullOrEmpty(details) ? "" : $"{details} · ") + T["FeedLastPost", topic.LastAuthor]),
             Authors = { Person(topic.Author) },
             Links = { SyndicationLink.CreateAlternateLink(new Uri(root, topic.Address)) },
             PublishDate = topic.CreatedAt,

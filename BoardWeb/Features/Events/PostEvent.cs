@@ -10,7 +10,7 @@ public readonly record struct AnswerCounts(DateOnly Day, int Going, int Maybe, i
 /// <summary>The event of a post, as all readers see it.</summary>
 /// <param name="Version">The id of its latest row, or of the latest change of one of its dates.</param>
 /// <param name="Counts">Of the dates that have answers, earliest first.</param>
-public sealed record PostEvent(Guid Version, EventPlan Plan, SequenceKey<AnswerCounts> Counts) : ILargeDetail
+public sealed record PostEvent(Guid Version, EventPlan Plan, SequenceKey<AnswerCounts> Counts) : ILargeDetail, IDetailInWords
 {
     public int Bytes => 16 * Counts.Items.Length;
 
@@ -20,6 +20,9 @@ public sealed record PostEvent(Guid Version, EventPlan Plan, SequenceKey<AnswerC
 
     /// <summary>Names the event of a post wherever that is moved: a copy keeps the first half of the id.</summary>
     public static Guid KeyOf(PostView post) => Uuid7.Named(Uuid7.TimeOf(post.Id), $"{post.Id:N}"[..16] + post.StoredAuthor);
+
+    public IEnumerable<string> InWords(DateTimeOffset now) =>
+        Plan.IsShown ? [(Plan.Next(now).IsCancelled ? $"{T["Events.Cancelled"]} · " : "") + Plan.InWords(now)] : [];
 
     public AnswerCounts CountsOn(DateOnly day) => Array.Find(Counts.Items, counts => counts.Day == day);
 }

@@ -13,7 +13,8 @@ public sealed record PollChoice(string Id, string Text, int Votes);
 /// <param name="MaxChoices">How many choices one person can pick.</param>
 /// <param name="IsSecret">The post has or had a secret poll.</param>
 internal sealed record Poll(Guid Post, string Question, SequenceKey<PollChoice> List, bool IsMultiple, int MaxChoices, bool IsSecret)
-    : ILargeDetail
+    : ILargeDetail,
+        IDetailInWords
 {
     public IReadOnlyList<PollChoice> Choices => List.Items;
 
@@ -52,6 +53,10 @@ internal sealed record Poll(Guid Post, string Question, SequenceKey<PollChoice> 
 
     /// <summary>As <see cref="Of"/>, but also a removed one.</summary>
     public static Poll? LastOf(PostView post) => post.Details.Count == 0 ? null : post.Details.OfType<Poll>().FirstOrDefault();
+
+    /// <summary>Without the votes, which would be out of date when they are read.</summary>
+    public IEnumerable<string> InWords(DateTimeOffset now) =>
+        IsRemoved ? [] : [T["Polls.InWords", Question], .. Choices.Select(choice => $"○ {choice.Text}")];
 
     public bool IsClosedAt(DateTimeOffset now) => IsClosedByHand || HasOnlyTotals || ClosesAt <= now;
 

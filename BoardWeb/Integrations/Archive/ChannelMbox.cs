@@ -75,7 +75,8 @@ public sealed class ChannelMbox(TopicDirectory directory, TopicReader topics, Po
                 if (post.IsDeleted)
                     continue;
                 var began = Stopwatch.GetTimestamp();
-                var mail = Mail(post, FileAddress.AbsoluteMarkdown(post.ShownBody, root), topic.Title, first.Value);
+                var text = WholePost.PlainBefore(post, FileAddress.AbsoluteMarkdown(post.ShownBody, root), post.CreatedAt);
+                var mail = Mail(post, text, topic.Title, first.Value);
                 pause += PauseFactor * Stopwatch.GetElapsedTime(began);
                 await output.WriteAsync(mail, cancel);
                 if (pause < MinPause)

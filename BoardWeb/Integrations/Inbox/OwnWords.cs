@@ -7,12 +7,12 @@ namespace Connect.BoardWeb.Integrations.Inbox;
 
 /// <summary>Reads what a person wrote in an email, and cuts what is left of the notification that they got in the current language.
 /// </summary>
-public sealed class OwnWords(MailComposer composer, NodeSettings settings)
+public sealed class OwnWords(MailComposer composer, NodeSettings settings, TimeProvider time)
 {
     /// <returns>What can be posted, and as Markdown the lines that were cut although the person may have written them.</returns>
     public (WrittenMail Written, string Cut) OfReply(IncomingMail mail, PostView post, string title)
     {
-        var text = post.IsHeld ? "" : MailedPost.Of(Spoilers.Remove(post.ShownBody), null, null).Text;
+        var text = post.IsHeld ? "" : MailedPost.Of(WholePost.MarkdownOf(post, time.GetUtcNow()), null, null).Text;
         var written = WrittenMail.Of(mail.Message, isReply: true, text);
         string[] titles = [title, MailSubject.WithoutTag(written.Subject)];
         var (author, editor) = post.IsHeld ? ("", "") : (post.Author, post.Writer);

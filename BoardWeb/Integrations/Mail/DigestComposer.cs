@@ -1,6 +1,8 @@
 using System.Globalization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Reading.Notifications;
 using MimeKit;
@@ -10,6 +12,7 @@ namespace Connect.BoardWeb.Integrations.Mail;
 /// <summary>Finds what a person has not seen yet, and makes their digest of it.</summary>
 public sealed class DigestComposer(
     NotificationReader notifications,
+    PostReader posts,
     CallbackLog callbacks,
     ClosedBoard closed,
     MailComposer mail,
@@ -44,15 +47,30 @@ public sealed class DigestComposer(
             mailed.RemoveAll(m => m.Target != NotificationMails.Target || m.Outcome != LoggedCallback.Sent);
             items.RemoveAll(i => CallbackReader.PostOf(i) is { } post && mailed.Exists(m => m.HasTimeOf(post)));
         }
-        return items.Count == 0
-            ? null
-            : new(
-                account.Name,
-                frequency,
-                [.. items.Take(MaxItems).Select(i => new DigestItem(i.Text, UserText.OneLine(i.Title), i.Address, i.At))],
-                items.Count > MaxItems || page.Next is not null,
-                $"/mail/unsubscribe?token={tokens.ForUnsubscribing(account.Id)}"
-            );
+        if (items.Count == 0)
+            return null;
+        var listed = items.Take(MaxItems).ToList();
+        var written = await posts.FindAsync(
+            [.. listed.Select(i => i.Post).Distinct()],
+            Viewer.Of(reader) with
+            {
+                OnlyPublished = true,
+            },
+            cancel
+        );
+        return new(
+            account.Name,
+            frequency,
+            listed.ConvertAll(ItemOf),
+            items.Count > MaxItems || page.Next is not null,
+            $"/mail/unsubscribe?token={tokens.ForUnsubscribing(account.Id)}"
+        );
+
+        DigestItem ItemOf(Notification item) =>
+            new(item.Text, UserText.OneLine(item.Title), item.Address, item.At)
+            {
+                Details = written.TryGetValue(item.Post, out var post) ? WholePost.DetailsOf(post, time.GetUtcNow()) : "",
+            };
     }
 
     public async Task<MimeMessage> MakeAsync(Digest digest, Guid account, string address, int period)

@@ -35,7 +35,7 @@ public sealed class WeeklySummary(BoardDatabase database, BestTopics best, PostR
             // The first post of somebody else can have become the first one that is left.
             var first = (await posts.AfterAsync(topic.Id, null, 1, viewer, cancel)).Find(p => !p.IsDeleted && p.AuthorId == topic.AuthorId);
             var byline = T.Count("Summary.Byline", count, first?.Editor is null ? topic.Author : first.Byline);
-            var excerpt = Excerpt.Of(first?.ShownBody ?? "").Text;
+            var excerpt = first is null ? "" : WholePost.ExcerptOf(first, now);
             items.Add(new(UserText.OneLine(topic.Title), topic.Address, excerpt.Length > 0 ? $"{byline}: {excerpt}" : byline, null));
         }
         return items.Count == 0

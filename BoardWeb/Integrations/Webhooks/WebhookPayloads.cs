@@ -20,7 +20,8 @@ public sealed class WebhookPayloads(
     Reports reports,
     ReadAccess access,
     FeatureEvents events,
-    NodeSettings settings
+    NodeSettings settings,
+    TimeProvider time
 )
 {
     private string Board => settings.Web.LinksBegin;
@@ -50,7 +51,8 @@ public sealed class WebhookPayloads(
         var channel = topic is null ? null : await channels.FindAsync(topic.Channel, Identity.Guest, cancel);
         var data = new Dictionary<string, object?> { ["topic"] = topic is null ? null : Of(topic, channel), ["post"] = Of(post) };
         var isShown = topic is { IsHidden: false, IsEmpty: false, Removal: null };
-        var text = isShown && !post.IsDeleted ? Words(CoauthorOf(post)?.By ?? post.Author, Excerpt.Of(post.ShownBody).Text) : null;
+        var text =
+            isShown && !post.IsDeleted ? Words(CoauthorOf(post)?.By ?? post.Author, WholePost.ExcerptOf(post, time.GetUtcNow())) : null;
         if (type == WebhookEvent.PostChanged)
             data["change"] = id;
         if (report is not null)
@@ -109,6 +111,7 @@ public sealed class WebhookPayloads(
             editor = CoauthorOf(post)?.By,
             editorId = CoauthorOf(post)?.ById,
             body = post.IsDeleted ? null : post.Body,
+            details = WholePost.DetailsOf(post, time.GetUtcNow()),
             createdAt = post.CreatedAt,
             deleted = post.IsDeleted,
             edited = post.State.EditedAt is not null,

@@ -24,25 +24,26 @@ public static class TopicHead
     /// <param name="linked">The post to which the address leads.</param>
     public static string HtmlOf(HttpContext context, TopicPage page, Guid? linked, string canonical)
     {
-        var head = PageHead.Of(context);
+        var (head, now) = (PageHead.Of(context), context.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow());
         if (linked is not null && !page.Posts.HasLater)
-            context.Features.Set(LinksTo(page, head, context.Request.Path));
-        return head.HtmlOf(PreviewOf(page, linked), canonical);
+            context.Features.Set(LinksTo(page, head, context.Request.Path, now));
+        return head.HtmlOf(PreviewOf(page, linked, now), canonical);
     }
 
-    private static LinkPreview PreviewOf(TopicPage page, Guid? linked) =>
+    private static LinkPreview PreviewOf(TopicPage page, Guid? linked, DateTimeOffset now) =>
         LinkPreview.Of(
             page.Topic.Title,
-            page.Posts.Posts is [var first, ..] posts ? posts.FirstOrDefault(p => p.Id == linked, first) : null
+            page.Posts.Posts is [var first, ..] posts ? posts.FirstOrDefault(p => p.Id == linked, first) : null,
+            now
         );
 
-    private static LinkedPosts LinksTo(TopicPage page, PageHead head, PathString path)
+    private static LinkedPosts LinksTo(TopicPage page, PageHead head, PathString path, DateTimeOffset now)
     {
         var posts = page.Posts.Posts;
         // A link also shows the post before it.
         return new(posts.Skip(page.Posts.HasEarlier ? 1 : 0).Select(post => post.Id).ToHashSet(), TextsOf, posts.Sum(post => post.Bytes));
 
         string[] TextsOf(Guid post) =>
-            [head.HtmlOf(PreviewOf(page, post), CanonicalOf(page, null)), GuestPage.ReturnTo($"{path}?at={post}")];
+            [head.HtmlOf(PreviewOf(page, post, now), CanonicalOf(page, null)), GuestPage.ReturnTo($"{path}?at={post}")];
     }
 }
