@@ -100,7 +100,7 @@ public sealed class IdeaTests(MariaDbStage ring)
         Assert.Contains($"{sam.Name} takes care of it", page.QuerySelector(".idea-bar")!.TextContent);
         Assert.NotNull((await sam.Browser.GoAsync("/")).QuerySelector("a[href='/assigned']"));
         Assert.Equal(["Leak"], await sam.ListAsync("assigned", "title"));
-        await sam.RefusedAsync(403, $"PATCH topics/{topic}/idea", new { status = "done" });
+        await sam.RefusedAsync(403, $"PATCH topics/{topic}/idea", new { assignee = "" });
         await sam.RefusedAsync(409, $"PUT topics/{topic}/vote");
         await ada.RefusedAsync(422, $"PATCH topics/{topic}/idea", new { status = "soon" });
 
@@ -118,9 +118,40 @@ public sealed class IdeaTests(MariaDbStage ring)
         Assert.Empty(await sam.ListAsync($"channels/{slug}/ideas", "title"));
         var told = (await sam.Browser.GoAsync("/notifications")).Body!.TextContent;
         Assert.Contains("assigned this topic to you", told);
-        Assert.Contains("set the status of your topic to “Done”", told);
+        Assert.Contains("set the status of the topic to “Done”", told);
         await ada.CallAsync($"POST accounts/{sam.Id}/close", new { name = sam.Name, posts = "anonymous" });
         Assert.Null((await ada.CallAsync($"GET topics/{topic}/idea"))["assignee"]);
+    }
+
+    [Fact]
+    public async Task The_assignee_sets_the_status_until_the_topic_is_locked_or_given_to_somebody_else()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        using var tom = await TestAccount.NewAsync(ring, ring.A);
+        var (topic, _) = await tom.TopicAsync(await ChannelAsync(ada, "support"), "Leak");
+        var (call, link) = ($"PATCH topics/{topic}/idea", $".idea-bar a[href^='/idea/{topic}']");
+        await sam.RefusedAsync(403, call, new { status = "done" });
+        await ada.CallAsync(call, new { assignee = sam.Name });
+
+        foreach (var reader in new[] { sam, tom, sam, tom, sam, tom })
+            Assert.Equal(reader == sam, (await reader.Browser.GoAsync($"/t/{topic}")).QuerySelector(link) is not null);
+        Assert.Null((await sam.Browser.GoAsync($"/idea/{topic}")).QuerySelector("#assign, #take"));
+        Assert.Equal("Done", (await sam.Browser.SendAsync("#set-status", ("Status", "done"))).QuerySelector(".idea-status")!.TextContent);
+        Assert.Contains("decision", await tom.ListAsync("notifications", "kind"));
+        var made = await sam.CallAsync("POST tokens", new { label = "own", scopes = (string[])["read", "write"] });
+        using var program = sam with { Api = ring.A.Client($"{made["token"]}"), Browser = new(ring.A.Url) };
+        await program.CallAsync(call, new { status = "waiting", assignee = sam.Name });
+        await sam.RefusedAsync(403, call, new { status = "done", assignee = tom.Name });
+        await tom.RefusedAsync(403, call, new { status = "done" });
+
+        await ada.CallAsync($"PATCH topics/{topic}", new { locked = true });
+        await sam.RefusedAsync(403, call, new { status = "done" });
+        await ada.CallAsync($"PATCH topics/{topic}", new { locked = false });
+        await ada.CallAsync(call, new { assignee = tom.Name });
+        await sam.RefusedAsync(403, call, new { status = "done" });
+        await ada.CallAsync($"PUT accounts/{tom.Id}/merge", new { into = sam.Name });
+        await sam.CallAsync(call, new { status = "done" });
     }
 
     [Fact]

@@ -90,7 +90,11 @@ public sealed class TokenScopes
 }
 
 /// <summary>The scope that an endpoint requires. The default is <c>read</c> for GET and HEAD, and <c>write</c> for other methods.</summary>
-internal sealed record NeededScope(string Scope);
+internal sealed record NeededScope(string Scope)
+{
+    /// <summary>Another scope that is enough, because the endpoint also serves people without the role of the first.</summary>
+    public string? Or { get; init; }
+}
 
 internal static class NeededScopes
 {
@@ -105,13 +109,15 @@ internal sealed class ScopeRequirement : AuthorizationHandler<ScopeRequirement>,
     {
         if (context.Resource is not HttpContext http)
             return Task.CompletedTask;
-        var needed = http.GetEndpoint()?.Metadata.GetMetadata<NeededScope>()?.Scope
+        var declared = http.GetEndpoint()?.Metadata.GetMetadata<NeededScope>();
+        var needed = declared?.Scope
             ?? (
                 HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsHead(http.Request.Method)
                     ? TokenScopes.Reading
                     : TokenScopes.Writing
             );
-        if (TokenScopes.WhyLacking(context.User, needed) is { } why)
+        var hasOther = declared?.Or is { } other && TokenScopes.WhyLacking(context.User, other) is null;
+        if (!hasOther && TokenScopes.WhyLacking(context.User, needed) is { } why)
             http.Items[ErrorResponses.ReasonKey] = why;
         else
             context.Succeed(requirement);

@@ -91,6 +91,7 @@ internal static class NotificationEndpoints
             .AddSingleton<IgnoredPeople>()
             .AddSingleton<ChannelLevels>()
             .AddSingleton<UnmutedTopics>()
+            .AddSingleton<Commitments>()
             .AddSingleton<NotificationScopes>();
         services.AddSingleton<ParticipantHistory>().AddSingleton<Inbox>().AddSingleton<ModeratorMessages>();
         services.AddSingleton(Participants.Invitation).AddSingleton<MovedReaders>().AddSingleton<MovedReplies>();
@@ -133,14 +134,15 @@ internal static class NotificationEndpoints
             .WithSummary("Mark notifications as seen, up to this one");
     }
 
-    private static async Task<IResult> GetTopicStatus(Guid id, ApiCall call, TopicReader topics, Unread unread)
+    private static async Task<IResult> GetTopicStatus(Guid id, ApiCall call, TopicReader topics, Unread unread, Commitments commitments)
     {
         if (await topics.FindAsync(id, call.User, call.Cancel) is not { } topic)
             return NoTopic();
         var me = call.Me;
         if (Identity.IsLimited(call.User))
             return Results.Ok(new TopicStatusItem(topic.Id, NotificationLevel.Normal, me, null) { Limited = true });
-        var (mark, level) = await unread.StateAsync(me, topic, call.Cancel);
+        var (mark, stored) = await unread.StateAsync(me, topic, call.Cancel);
+        var level = await commitments.LevelAsync(me, topic.Id, stored, call.Cancel);
         var posts = await unread.OfAsync(me, [topic], call.Cancel);
         return Results.Ok(new TopicStatusItem(topic.Id, level, mark, posts.TryGetValue(topic.Id, out var found) ? found.First : null));
     }

@@ -22,6 +22,7 @@ public sealed class DecisionNotices(TopicDirectory directory, ChannelReader chan
         var notices = new List<Notice>();
         foreach (var change in changes)
         {
+            notices.AddRange(change.AlsoTells.Where(id => id != change.Tells).Select(id => new Notice(change, id, change.Subject, false)));
             if (change.Tells is not { } author)
                 continue;
             var isClosing =

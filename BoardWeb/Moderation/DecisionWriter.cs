@@ -23,6 +23,9 @@ public sealed record Change(Guid Subject, string Property, string Value, Guid? T
 
     internal string?[] Restrictions => [DecisionKinds.Of(Property)?.RestrictionOf(Value), Restricts];
 
+    /// <summary>Further people who are notified of this change of a topic.</summary>
+    public IReadOnlyList<Guid> AlsoTells { get; init; } = [];
+
     /// <summary>It takes a channel away from members, so the authors of its topics are told.</summary>
     public bool Closes { get; init; }
 

@@ -12,6 +12,9 @@ public sealed record DecisionKind(string Name, Right Right, Values Values)
     /// <summary>Its sentence in a notification, from the name of who decided and the value; null if the board has its own.</summary>
     public Func<string, string, Line>? Notice { get; init; }
 
+    /// <summary>Its notification is also sent by email and push while it is unseen, unless the topic is muted.</summary>
+    public bool CallsBack { get; init; }
+
     public required Undo Undo { get; init; }
 
     /// <summary>What a rewind says about <see cref="Undo.Never"/>; null for the usual sentence.</summary>

@@ -8,7 +8,7 @@ public static class IdeaKinds
     /// <summary>Topic: one of <see cref="Statuses"/>; empty for <see cref="Open"/>.</summary>
     public const string Status = "idea-status";
 
-    /// <summary>Topic: the id of the account that takes care of it; empty for none. No rule of access reads it.</summary>
+    /// <summary>Topic: the id of the account that takes care of it; empty for none. It gives no access.</summary>
     public const string Assignee = "assignee";
 
     /// <summary>Channel: the id of the row with the text for new topics; empty for none.</summary>
@@ -23,14 +23,17 @@ public static class IdeaKinds
 
     public static readonly IReadOnlyList<string> Statuses = [Open, Planned, InProgress, Waiting, Done, Declined];
 
-    public static readonly Right Triage = new("set the status and the assignee of a topic", Holders.InChannel);
+    public static readonly Right Triage = new("assign a topic", Holders.InChannel);
+
+    public static readonly Right SetStatus = new("set the status of a topic", Holders.InChannel) { AlsoFor = Assignee };
 
     internal static IEnumerable<DecisionKind> All =>
         [
-            new(Status, Triage, Values.Text)
+            new(Status, SetStatus, Values.Text)
             {
                 Log = d => Line.About("Log.IdeaStatus", TermOf(d.Value)),
                 Notice = (by, value) => Line.Of("Decided.IdeaStatus", by, TermOf(value)),
+                CallsBack = true,
                 Undo = Undo.Plain,
                 IsUndoneInLog = _ => true,
                 Step = Step,
@@ -39,6 +42,7 @@ public static class IdeaKinds
             {
                 Log = d => Guid.TryParse(d.Value, out var person) ? Line.About("Log.Assigned", person) : Line.About("Log.Unassigned"),
                 Notice = (by, _) => Line.Of("Decided.Assigned", by),
+                CallsBack = true,
                 IsShown = true,
                 Undo = Undo.Plain,
                 IsUndoneInLog = _ => true,

@@ -126,4 +126,7 @@ public sealed record Right(string Name, Holders Holders)
 
     /// <summary>Moderators do not have it over staff, and nobody has it over their own account because of a role.</summary>
     public bool FollowsRank { get; init; }
+
+    /// <summary>A property of topics. The account that it names has the right too, until moderation takes the topic over.</summary>
+    public string? AlsoFor { get; init; }
 }

@@ -62,9 +62,12 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
         Counting(own, plan).DistinctBy(row => row.DayIn(plan)).ToDictionary(row => row.DayIn(plan), row => row.Answer);
 
     /// <summary>The rows of the user by post, as of the feed's last step. See <see cref="ByDay"/>.</summary>
-    public async ValueTask<ILookup<Guid, StoredAnswer>> OwnAsync(ClaimsPrincipal? user, CancellationToken cancel)
+    public ValueTask<ILookup<Guid, StoredAnswer>> OwnAsync(ClaimsPrincipal? user, CancellationToken cancel) =>
+        user is not null && Identity.AccountOf(user) is { } me ? OwnAsync(me, cancel) : new(NoAnswers);
+
+    public async ValueTask<ILookup<Guid, StoredAnswer>> OwnAsync(Guid me, CancellationToken cancel)
     {
-        return user is not null && Identity.AccountOf(user) is { } me && feed.Has(CoreTables.EventAnswer)
+        return feed.Has(CoreTables.EventAnswer)
             ? await _own.GetAsync(me, () => database.ReadAsync(c => ReadOwn(c, me)), cancel)
             : NoAnswers;
 

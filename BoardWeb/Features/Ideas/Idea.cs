@@ -29,4 +29,9 @@ public sealed record Idea(int? Votes, string Status, Assignee? Assignee) : Topic
 }
 
 /// <summary>What one reader can do with the votes of an idea.</summary>
-public sealed record Ballot(bool HasVoted, bool CanChange) : OwnDetail;
+public sealed record Ballot(bool HasVoted, bool CanChange);
+
+/// <summary>What one reader can do on the page of an idea or a request.</summary>
+/// <param name="Ballot">Null in a channel for support.</param>
+/// <param name="IsAssignee">They can set the status for that reason.</param>
+public sealed record OwnIdea(Ballot? Ballot, bool IsAssignee) : OwnDetail;

@@ -1,13 +1,15 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Ideas;
 
-/// <summary>Gives topics their <see cref="Idea"/>, and readers their <see cref="Ballot"/>.</summary>
+/// <summary>Gives topics their <see cref="Idea"/>, and readers their <see cref="OwnIdea"/>.</summary>
 internal sealed class IdeaDetails(
     IdeaDirectory ideas,
     IdeaVotes votes,
@@ -47,8 +49,13 @@ internal sealed class IdeaDetails(
             select (each.Topic, (TopicDetail)new Idea(count, ideas.StatusOf(each.Topic), people.GetValueOrDefault(each.Person)));
     }
 
-    public OwnDetail? OwnOf(TopicView topic, ChannelView? channel, ClaimsPrincipal reader) =>
-        Idea.Of(topic) is { Votes: not null } ? BallotOf(votes, topic, channel, reader) : null;
+    public OwnDetail? OwnOf(TopicView topic, ChannelView? channel, ClaimsPrincipal reader)
+    {
+        if (Idea.Of(topic) is not { } idea)
+            return null;
+        var isAssignee = Viewer.Of(reader).IsNamedFor(IdeaKinds.SetStatus, topic, merged) && reader.WhyBarred(IdeaKinds.SetStatus) is null;
+        return new OwnIdea(idea.Votes is null ? null : BallotOf(votes, topic, channel, reader), isAssignee);
+    }
 
     /// <summary>A closed account takes care of nothing.</summary>
     private async Task<Dictionary<Guid, Assignee?>> NamesAsync(List<Guid> ids)

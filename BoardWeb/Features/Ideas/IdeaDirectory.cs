@@ -40,12 +40,26 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     /// <summary>The stored account, which can have been merged or closed since.</summary>
     public Guid? AssigneeOf(Guid topic) => _state.IdIn(topic, IdeaKinds.Assignee);
 
+    /// <summary>The id of the decision that names its assignee.</summary>
+    public Guid AssignmentOf(Guid topic) => _state.Latest.GetValueOrDefault((topic, IdeaKinds.Assignee)).Id;
+
     public bool IsMerged(Guid topic) => _state.IdIn(topic, TopicKinds.MergedInto) is not null;
 
     public IEnumerable<Guid> AssignedTo(Guid account) => _state.Naming[(IdeaKinds.Assignee, account)];
 
     /// <summary>The topic, and all that were merged into it, also through others.</summary>
     public List<Guid> WithSources(Guid topic) => Reachable(topic, into => _state.Naming[(TopicKinds.MergedInto, into)]);
+
+    /// <summary>The topic and those that it was merged into, each with the id from which something of the first counts there.</summary>
+    public IEnumerable<(Guid Topic, Guid Since)> WithTargets(Guid topic, Guid since)
+    {
+        var state = _state;
+        foreach (var each in Targets(topic, state))
+        {
+            yield return (each, since);
+            since = new[] { since, state.Latest.GetValueOrDefault((each, TopicKinds.MergedInto)).Id }.Max();
+        }
+    }
 
     /// <summary>Outdates what is kept of a topic, and of those that it was merged into.</summary>
     public void Announce(Guid topic) => Announce(topic, _state);
@@ -95,6 +109,9 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
         return found;
     }
 
+    private static List<Guid> Targets(Guid topic, State state) =>
+        Reachable(topic, from => state.IdIn(from, TopicKinds.MergedInto) is { } into ? [into] : []);
+
     private string DecidedStatusOf(Guid topic) => IdeaKinds.StatusIn(_state.Latest.GetValueOrDefault((topic, IdeaKinds.Status)).Value);
 
     private bool IsAskedAgain(Guid id) =>
@@ -104,7 +121,7 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
 
     private void Announce(Guid topic, State state)
     {
-        foreach (var each in Reachable(topic, from => state.IdIn(from, TopicKinds.MergedInto) is { } into ? [into] : []))
+        foreach (var each in Targets(topic, state))
             feed.Versions.Add(CoreTables.Post, each);
     }
 

@@ -66,9 +66,9 @@ internal static class IdeaEndpoints
             .Returns<IdeaItem>(404, 409)
             .WithSummary("Get the votes, the status and the assignee of a topic");
         api.MapPatch("/topics/{id:guid}/idea", ChangeAsync)
-            .NeedsScope(TokenScopes.Moderate)
+            .WithMetadata(new NeededScope(TokenScopes.Moderate) { Or = TokenScopes.Writing })
             .Changes<DecisionsMade>(403, 404, 409, 422)
-            .WithSummary("Set the status or the assignee of a topic; assigning gives no access (moderators)");
+            .WithSummary("Set the status or the assignee of a topic; assigning gives no access (moderators; the assignee sets the status)");
         api.MapPut("/topics/{id:guid}/vote", VoteAsync).Changes<IdeaVoted>(403, 404, 409).WithSummary("Vote for an idea");
         api.MapDelete("/topics/{id:guid}/vote", VoteAsync).Changes<IdeaVoted>(403, 404, 409).WithSummary("Take your vote for an idea back");
         api.MapPut("/channels/{slug}/kind", SetKindAsync)

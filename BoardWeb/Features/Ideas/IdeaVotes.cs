@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
 using Connect.Node.Tables;
@@ -41,21 +42,28 @@ public sealed class IdeaVotes(BoardDatabase database, ChangeFeed feed, IdeaDirec
     /// <summary>By topic, the last row of each account, the latest first.</summary>
     private volatile ConcurrentDictionary<Guid, Vote[]> _rows = new();
 
+    /// <summary>The same by account, so that a person's votes are found without reading those of all others.</summary>
+    private volatile ConcurrentDictionary<Guid, Vote[]> _byAccount = new();
+
     /// <summary>The number of people. Merged accounts are one person, and removed accounts do not count.</summary>
     public int CountOf(Guid topic)
     {
         var since = feed.Versions.Now;
         if (_counts.TryGet(topic, out var count))
             return count;
-        count = ideas
-            .WithSources(topic)
-            .SelectMany(each => RowsOf(each).DistinctBy(PersonOf))
-            .Where(v => v.IsGiven)
-            .DistinctBy(PersonOf)
-            .Count();
+        count = VotersOf(topic).Count();
         _counts.Put(topic, count, since);
         return count;
     }
+
+    /// <summary>Also those of the topics that were merged into it, each person once.</summary>
+    public IEnumerable<Guid> VotersOf(Guid topic) =>
+        ideas.WithSources(topic).SelectMany(each => RowsOf(each).DistinctBy(PersonOf)).Where(v => v.IsGiven).Select(PersonOf).Distinct();
+
+    /// <summary>The votes that the person has not taken back.</summary>
+    public IEnumerable<Vote> GivenBy(Guid person) =>
+        LatestByTopic(merged.WithParts(person).SelectMany(account => _byAccount.GetValueOrDefault(account, [])).Where(Counts))
+            .Where(vote => vote.IsGiven);
 
     /// <summary>The last row of a person for the topic, and for each one that was merged into it.</summary>
     public IEnumerable<Vote> Of(Guid topic, Guid person) =>
@@ -75,16 +83,29 @@ public sealed class IdeaVotes(BoardDatabase database, ChangeFeed feed, IdeaDirec
             _rows[topic.Key] = Latest(topic.Concat(_rows.GetValueOrDefault(topic.Key, [])));
             ideas.Announce(topic.Key);
         }
+        foreach (var account in found.GroupBy(vote => vote.Account))
+        {
+            _byAccount[account.Key] = LatestByTopic(account.Concat(_byAccount.GetValueOrDefault(account.Key, [])));
+            Commitments.Announce(feed.Versions, merged.Resolve(account.Key));
+        }
     }
 
-    public async Task ResetAsync(CancellationToken cancel) =>
-        _rows = new((await ReadAsync("TRUE", [], cancel)).GroupBy(vote => vote.Topic).ToDictionary(topic => topic.Key, Latest));
+    public async Task ResetAsync(CancellationToken cancel)
+    {
+        var all = await ReadAsync("TRUE", [], cancel);
+        _rows = new(all.GroupBy(vote => vote.Topic).ToDictionary(topic => topic.Key, Latest));
+        _byAccount = new(all.GroupBy(vote => vote.Account).ToDictionary(account => account.Key, LatestByTopic));
+    }
+
+    private static Vote[] LatestByTopic(IEnumerable<Vote> votes) => [.. RowOrder.LatestFirst(votes, v => v.Id).DistinctBy(v => v.Topic)];
 
     private static Vote[] Latest(IEnumerable<Vote> votes) => [.. RowOrder.LatestFirst(votes, v => v.Id).DistinctBy(v => v.Account)];
 
     private Guid PersonOf(Vote vote) => merged.Resolve(vote.Account);
 
-    private IEnumerable<Vote> RowsOf(Guid topic) => _rows.GetValueOrDefault(topic, []).Where(v => !topics.Removals.Covers(v.Id, v.Account));
+    private IEnumerable<Vote> RowsOf(Guid topic) => _rows.GetValueOrDefault(topic, []).Where(Counts);
+
+    private bool Counts(Vote vote) => !topics.Removals.Covers(vote.Id, vote.Account);
 
     /// <param name="which">An SQL condition, which can use <c>@ids</c>.</param>
     private async Task<List<Vote>> ReadAsync(string which, List<Guid> ids, CancellationToken cancel)

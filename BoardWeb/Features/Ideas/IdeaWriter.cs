@@ -3,11 +3,13 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Ideas;
@@ -19,6 +21,8 @@ public sealed class IdeaWriter(
     IdeaVotes votes,
     ChannelPeople people,
     AccountReader accounts,
+    MergedAccounts merged,
+    Commitments commitments,
     DecisionWriter decisions,
     WriteBatcher writes,
     ChangeFeed feed
@@ -31,6 +35,11 @@ public sealed class IdeaWriter(
         topic is { IsLocked: false, IsHeld: false, IsMerged: false }
         && channel is { IsArchived: false, IsDeleted: false }
         && !Idea.IsFinished(IdeaKinds.StatusIn(topic.State.Text(IdeaKinds.Status)));
+
+    /// <summary>Moderators can, and the assignee.</summary>
+    public bool MaySetStatus(ClaimsPrincipal user, TopicView topic) =>
+        user.May(IdeaKinds.SetStatus, topic)
+        || (Viewer.Of(user).IsNamedFor(IdeaKinds.SetStatus, topic, merged) && TokenScopes.WhyLacking(user, TokenScopes.Writing) is null);
 
     /// <summary>Repeating a call changes nothing. A vote can also be taken back after voting has ended.</summary>
     public async Task<Outcome> VoteAsync(ClaimsPrincipal user, Guid id, bool gives, CancellationToken cancel)
@@ -64,8 +73,8 @@ public sealed class IdeaWriter(
     {
         if (await topics.FindAsync(id, user, cancel) is not { } topic)
             return Refusal.NotFound(T["TopicNotFound"]);
-        if (!user.May(IdeaKinds.Triage, topic) || topic.IsConversation)
-            return Refusal.Forbidden(T["OnlyModeratorsChangeTopics"]);
+        if (!MaySetStatus(user, topic) || topic.IsConversation)
+            return Refusal.Forbidden(T["Ideas.OnlyAssignee"]);
         if (await channels.FindAsync(topic.Channel, user, cancel) is not { } channel || !IdeaChannels.Is(channel.Kind))
             return OtherChannel;
         if (TopicRules.WhyFrozen(channel, user) is { } frozen)
@@ -74,9 +83,20 @@ public sealed class IdeaWriter(
             return Refusal.Invalid("status", T["Ideas.ChooseOneOf", string.Join(", ", IdeaKinds.Statuses)]);
         var name = assignee?.Trim();
         var person = string.IsNullOrEmpty(name) ? null : await FindPersonAsync(name, cancel);
+        if (name is not null && !user.May(IdeaKinds.Triage, topic))
+        {
+            // A program can send the assignee back as it has read it.
+            if (person != Identity.AccountOf(user))
+                return Refusal.Forbidden(T["Ideas.OnlyModeratorsAssign"]);
+            (name, person) = (null, null);
+        }
         if (person is null && !string.IsNullOrEmpty(name))
             return Refusal.Invalid("assignee", T["Ideas.NoPerson", name]);
 
+        await feed.CurrentAsync(cancel);
+        // Notifications of decisions are also shown for topics that are hidden from their recipient.
+        var isShown = !(topic.IsHidden || topic.IsHeld || topic.IsEmpty);
+        var followers = isShown && status is not null ? await commitments.FollowersAsync(topic.Id, cancel) : [];
         // Finishing a request again takes it off the list to which a later post has brought it back.
         Change[] again =
             topic.State[IdeaKinds.Status] is { } last && last.Value == status && Idea.IsFinished(last.Value) && topic.LastPost > last.Id
@@ -87,16 +107,15 @@ public sealed class IdeaWriter(
             null,
             [
                 .. again,
-                .. Changed(IdeaKinds.Status, status == IdeaKinds.Open ? "" : status, topic.AuthorId),
-                .. Changed(IdeaKinds.Assignee, person is { } chosen ? DecisionProperty.IdText(chosen) : name, person),
+                .. Changed(IdeaKinds.Status, status == IdeaKinds.Open ? "" : status, topic.AuthorId, followers),
+                .. Changed(IdeaKinds.Assignee, person is { } chosen ? DecisionProperty.IdText(chosen) : name, person, []),
             ]
         );
 
-        // Notifications of decisions are also shown for topics that are hidden from their recipient.
-        IEnumerable<Change> Changed(string property, string? value, Guid? told) =>
+        IEnumerable<Change> Changed(string property, string? value, Guid? told, List<Guid> others) =>
             DecisionWriter
                 .Text(topic.Id, property, topic.State.Text(property) ?? "", value)
-                .Select(change => change with { Tells = topic.IsHidden || topic.IsHeld || topic.IsEmpty ? null : told });
+                .Select(change => change with { Tells = isShown ? told : null, AlsoTells = others });
     }
 
     private async Task<Guid?> FindPersonAsync(string name, CancellationToken cancel) =>

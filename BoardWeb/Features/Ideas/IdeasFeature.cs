@@ -5,6 +5,7 @@ using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
@@ -18,7 +19,7 @@ internal sealed class IdeasFeature : Feature
         services.AddSingleton(IdeaVotes.Declaration).AddSingleton(TopicTemplates.Declaration);
         services.AddSingleton(IdeaChannels.Ideas).AddSingleton(IdeaChannels.Support);
         services.AddSingleton<IdeaChannels>().AddSingleton<IUndoRule, KindUndoing>();
-        services.AddProjection<IdeaDirectory>().AddProjection<IdeaVotes>();
+        services.AddProjection<IdeaDirectory>().AddProjection<IdeaVotes>().AddSingleton<ICommitments, IdeaCommitments>();
         services.AddSingleton<ITopicPart, IdeaDetails>().AddSingleton<IdeaLists>().AddSingleton<IdeaWriter>();
         services.AddSingleton<TopicTemplates>().AddSingleton<ITopicTemplates>(p => p.GetRequiredService<TopicTemplates>());
         services.AddSingleton<IReturningWords>(p => p.GetRequiredService<TopicTemplates>());

@@ -19,11 +19,15 @@ public sealed class TriageModel(TopicReader topics, IdeaLists lists, IdeaWriter 
     [BindProperty]
     public string? Assignee { get; set; }
 
+    public bool MaySetStatus => writer.MaySetStatus(User, Topic);
+
+    public bool MayAssign => User.May(IdeaKinds.Triage, Topic);
+
     private string Address => $"/t/{Topic.Id}";
 
     public async Task<IActionResult> OnGetAsync(CancellationToken cancel)
     {
-        if (Current is null || !User.May(IdeaKinds.Triage, Topic))
+        if (Current is null || !MaySetStatus)
             return LocalRedirect(Address);
         Assignee = Current.Assignee is { } person ? (await accounts.FindAsync(person.Id, cancel))?.UniqueName : null;
         return Page();

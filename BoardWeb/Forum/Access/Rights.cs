@@ -46,6 +46,13 @@ public static class Rights
 
     public static bool May(this ClaimsPrincipal user, Right right, TopicView topic) => user.May(right) || Viewer.Of(user).May(right, topic);
 
+    /// <summary>The topic names the person, or an account that was merged into theirs, for <see cref="Right.AlsoFor"/>.</summary>
+    public static bool IsNamedFor(this Viewer viewer, Right right, TopicView topic, MergedAccounts merged) =>
+        right.AlsoFor is { } property
+        && topic is { IsLocked: false, IsHidden: false, IsHeld: false }
+        && Guid.TryParse(topic.State.Text(property), out var named)
+        && merged.Resolve(named) == viewer.Account;
+
     /// <summary>For their own posts, moderators of a channel are only authors. So they cannot get around a review or a report.</summary>
     public static bool May(this Viewer viewer, Right right, PostView post) =>
         viewer.Account == post.AuthorId ? viewer.May(right) || IsFor(right, Holders.Owner) : viewer.MayIn(right, post.Channel);

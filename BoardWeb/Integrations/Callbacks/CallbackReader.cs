@@ -15,7 +15,7 @@ namespace Connect.BoardWeb.Integrations.Callbacks;
 /// <summary>An unseen message, mention, reply or notice, without its content.</summary>
 /// <param name="Id">The <see cref="RowDates.Of"/> of the notification.</param>
 /// <param name="Began">When the first of the posts that it stands for was written.</param>
-/// <param name="IsFurtherMessage">It stands for all unread posts of a conversation or of an own topic, and <paramref name="Post"/> is the
+/// <param name="IsFurtherMessage">It stands for all unread posts of a conversation or of a topic, and <paramref name="Post"/> is the
 /// latest.</param>
 /// <param name="IsMoved">The post can have been sent with another id.</param>
 public sealed record Callback(Guid Id, DateTimeOffset Began, Guid Topic, Guid Post, Guid Author, bool IsFurtherMessage, bool IsMoved);
@@ -49,6 +49,7 @@ public sealed record CallbackMessage(
 public sealed class CallbackReader(
     NotificationReader notifications,
     FollowedPosts followed,
+    NotificationLevels levels,
     IEnumerable<INoticeDetails> details,
     TopicReader topics,
     PostReader posts,
@@ -61,13 +62,14 @@ public sealed class CallbackReader(
     private const int PageSize = 200,
         MaxPages = 5;
 
-    /// <summary>The post that is sent for a notification, or the cause of a notice; null for kinds that are never sent.</summary>
+    /// <summary>The post or decision that is sent, or the cause of a notice; null for kinds that are never sent.</summary>
     public static Guid? PostOf(Notification notification) =>
         notification.Kind switch
         {
             NotificationKind.Reply or NotificationKind.Mention or NotificationKind.Conversation => notification.Post,
             NotificationKind.Moderators => notification.Post,
-            NotificationKind.Topic when notification.IsPrivate || notification.IsOwnTopic => notification.Id,
+            NotificationKind.Topic when notification.IsPrivate || notification.IsOwnTopic || notification.IsCommitted => notification.Id,
+            NotificationKind.Decision when notification is { IsVisible: true, Decision.Kind.CallsBack: true } => notification.Decision.Id,
             _ when notification.Notice is { CallsBack: true } => notification.Post,
             _ => null,
         };
@@ -85,17 +87,21 @@ public sealed class CallbackReader(
             unseen.AddRange(page.Items.Where(n => n.IsNew && dates.Of(n.Id) > since && PostOf(n) is not null));
             after = page.Next;
         }
+        // The list shows decisions also in a muted topic.
+        foreach (var decided in unseen.FindAll(n => n.Decision is not null))
+            if (await levels.OfAsync(account.Id, decided.Topic, cancel) == NotificationLevel.Mute)
+                unseen.Remove(decided);
         var viewer = Viewer.Of(reader) with { OnlyPublished = true };
         var written = await posts.FindAsync([.. unseen.Select(n => PostOf(n)!.Value).Distinct()], viewer, cancel);
         return
         [
             .. from n in unseen
             let post = written.GetValueOrDefault(PostOf(n)!.Value)
-            where n.Notice is not null || post is { IsDeleted: false }
+            where n.Notice is not null || n.Decision is not null || post is { IsDeleted: false }
             orderby dates.Of(n.Id)
             let first = dates.Of(IsOfTopic(n) ? n.Post : n.Id)
             let began = first > dates.Horizon ? time.GetUtcNow() : Uuid7.TimeOf(first)
-            let author = post?.AuthorId ?? n.Author
+            let author = post?.AuthorId ?? n.Decision?.ById ?? n.Author
             let isMoved = post?.Origin == ImportedRow.Origin
             select (new Callback(dates.Of(n.Id), began, n.Topic, PostOf(n)!.Value, author, IsOfTopic(n), isMoved), n),
         ];
@@ -124,10 +130,12 @@ public sealed class CallbackReader(
             List<Notification> described = [source with { Title = notice.Title(), Details = null }];
             foreach (var detail in details)
                 described = await detail.AddAsync(described, member, cancel);
-            var title = UserText.OneLine(described[0].Title);
-            // Each notice is a thread of its own.
-            return new(call.Post, call.Post, null, IsFirst: true, described[0].Text, title, "", source.Address) { IsNotice = true };
+            return Notice(described[0].Text, described[0].Title);
         }
+        if (source.Decision is not null)
+            return await topics.FindAsync(call.Topic, member, cancel) is { } decided
+                ? Notice(source.Text, decided.Title)
+                : Notice(T["Callback.OnlyOnBoard"], T["Callback.ForModerators"]);
         var isFirst = (await topics.OpeningAsync(call.Topic, cancel))?.Post == call.Post;
         if (
             await topics.FindAsync(call.Topic, member, cancel) is not { } topic
@@ -139,6 +147,7 @@ public sealed class CallbackReader(
         {
             _ when call.Author == LoggedCallback.OfList => T["PostMail.Wrote", post.Author, channel?.Title],
             { Kind: NotificationKind.Topic, Posts: > 1 } => T["Callback.Messages", source.Text, post.Author],
+            { Kind: NotificationKind.Topic, IsPrivate: false, IsOwnTopic: false } => T["Callback.Wrote", post.Author],
             { Kind: NotificationKind.Topic } => source.IsPrivate ? T["Callback.Message", post.Author] : T["Callback.Answer", post.Author],
             _ => source.Text,
         };
@@ -149,12 +158,16 @@ public sealed class CallbackReader(
             isFirst,
             post.Editor is { } edit && edit.ById != source.Face?.Id ? T["AuthorAndEditor", what, edit.By] : what,
             UserText.OneLine(topic.Title),
-            Spoilers.Remove(post.ShownBody),
+            WholePost.MarkdownOf(post, time.GetUtcNow()),
             source.Address
         )
         {
             List = channel is null ? null : (channel, post.Writer),
         };
+
+        // Each notice is a thread of its own.
+        CallbackMessage Notice(string text, string title) =>
+            new(call.Post, call.Post, null, IsFirst: true, text, UserText.OneLine(title), "", source.Address) { IsNotice = true };
     }
 
     private ClaimsPrincipal AsMember(AccountView account) =>

@@ -25,6 +25,7 @@ public sealed class CallbackTriggers(
     IEnumerable<ICallbackRoute> routes,
     MailSubscriptions subscriptions,
     FollowedPosts followed,
+    Commitments commitments,
     TimeProvider time
 ) : IProjection
 {
@@ -71,6 +72,7 @@ public sealed class CallbackTriggers(
         // Further messages of a conversation have no row for each recipient.
         foreach (var topic in topics)
             people.UnionWith(await access.PeopleAsync(topic, cancel));
+        people.UnionWith(await commitments.PeopleAsync(noted is null ? ActiveTopics() : topics, cancel));
         if (people.Remove(Conversations.Moderators))
             people.UnionWith(await database.ReadAsync(c => decisions.WithRole(c, Roles.Moderator, Roles.Administrator), cancel));
         if (people.Where(id => groups.Known.Find(id) is not null).ToList() is { Count: > 0 } mentioned)
@@ -90,6 +92,10 @@ public sealed class CallbackTriggers(
 
     private string Subscribers => string.Join(" UNION ", routes.Select(r => $"SELECT {r.Subscribers.Owner} AS id FROM {r.Subscribers}"));
 
+    private Guid DayAgo => Uuid7.LowestAt(time.GetUtcNow() - CallbackRules.MaxAge);
+
+    private HashSet<Guid> ActiveTopics() => [.. directory.Known.ActiveSince(DayAgo).Select(topic => topic.Id)];
+
     private async Task<(HashSet<Guid> People, HashSet<Guid> Topics)> OfRowsAsync(List<RowChange> rows, CancellationToken cancel)
     {
         var topics = rows.Where(r => r.Table == CoreTables.Post).Select(r => r.IdIn("topic_id")).ToHashSet();
@@ -107,7 +113,7 @@ public sealed class CallbackTriggers(
 
     private (HashSet<Guid> People, HashSet<Guid> Topics) OfLastDay(DbConnection connection)
     {
-        var since = Uuid7.LowestAt(time.GetUtcNow() - CallbackRules.MaxAge);
+        var since = DayAgo;
         var people = $"""
             SELECT s.id FROM ({Subscribers}) s WHERE EXISTS (SELECT 1 FROM mention WHERE account_id = s.id AND id > @since)
             UNION SELECT account_id FROM mention WHERE id > @since AND named LIKE '{Mentions.OfGroup}%'

@@ -57,6 +57,7 @@ public sealed class TopicPageReader(
     PostPositionReader positions,
     Unread unread,
     PresenceWatch readers,
+    Commitments commitments,
     Participants participants,
     IEnumerable<ITopicPart> parts,
     IEnumerable<ITopicFigure> figures
@@ -92,7 +93,7 @@ public sealed class TopicPageReader(
             some,
             seen,
             readers.IsOn ? PresenceText.Of(readers.Known(topic.Id)) : null,
-            readsOnly is null ? state.Level : null,
+            readsOnly is null && me is not null ? await commitments.LevelAsync(me.Value, topic.Id, state.Level, cancel) : null,
             readsOnly ?? TopicRules.ClosedReason(topic, channel, user),
             await FindAnsweredAsync(topic, answered, user, cancel),
             topic.IsConversation ? await participants.OfAsync(topic.Id, cancel) : [],

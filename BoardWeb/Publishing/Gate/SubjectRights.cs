@@ -20,6 +20,7 @@ internal sealed class SubjectRights(
     Reports reports,
     FileReader files,
     AccountReader accounts,
+    MergedAccounts merged,
     GroupDirectory groups,
     ICoauthors coauthors,
     TimeProvider time
@@ -80,8 +81,10 @@ internal sealed class SubjectRights(
 
     private static bool Contributes(Right right) => right == Right.Post || right == Right.Draw;
 
-    private static bool Has(Viewer viewer, NeededRight need, TopicView topic)
+    private bool Has(Viewer viewer, NeededRight need, TopicView topic)
     {
+        if (viewer.IsNamedFor(need.Right, topic, merged))
+            return true;
         if (Contributes(need.Right) && topic.IsLocked)
             return viewer.May(Right.WriteWhenLocked, topic);
         // The review of a topic is that of its first post.

@@ -89,6 +89,9 @@ public sealed record Notification(
     /// <summary>It is about new posts in a topic that the user began.</summary>
     public bool IsOwnTopic { get; init; }
 
+    /// <summary>It is about new posts in a topic of the user's <see cref="Commitments"/>.</summary>
+    public bool IsCommitted { get; init; }
+
     /// <summary>The author of the topic, if its first post is the only new one; else null.</summary>
     public string? StartedBy { get; init; }
 

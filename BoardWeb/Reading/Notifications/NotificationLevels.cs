@@ -34,7 +34,7 @@ public static class NotificationLevel
 }
 
 /// <summary>The notification levels that users chose for topics and channels. Each choice is a row.</summary>
-public sealed class NotificationLevels(ReaderTopics reader, WriteBatcher writes, ChangeFeed feed)
+public sealed class NotificationLevels(ReaderTopics reader, Commitments commitments, WriteBatcher writes, ChangeFeed feed)
 {
     private const int MaxKnown = 10_000;
 
@@ -54,7 +54,8 @@ public sealed class NotificationLevels(ReaderTopics reader, WriteBatcher writes,
         if (!NotificationLevel.All.Contains(level))
             return Refusal.Invalid("level", $"The level must be one of {string.Join(", ", NotificationLevel.All)}.");
         await feed.CurrentAsync(cancel);
-        return await OfAsync(account, topic, cancel) == level
+        var endsCommitment = level == NotificationLevel.Normal && await commitments.HasAsync(account, topic, cancel);
+        return await OfAsync(account, topic, cancel) == level && !endsCommitment
             ? await writes.WriteAsync(Write.Nothing)
             : await writes.WriteAsync(new(next => [new NewNotificationLevel(next(), account, topic, level!)]));
     }

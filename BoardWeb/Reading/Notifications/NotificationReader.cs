@@ -237,6 +237,7 @@ public sealed class NotificationReader(
                     {
                         IsPrivate = topic.IsConversation,
                         IsOwnTopic = topic.AuthorId == Identity.AccountOf(user),
+                        IsCommitted = scope.CommittedSince(topic.Id) is { } since && dates.Of(found.Id) > dates.Of(since),
                         StartedBy = found.Posts == 1 && found.Mark < topic.Id && found.By == topic.AuthorId ? topic.Author : null,
                         Face = quoted is null ? null : (quoted.AuthorId, quoted.Author),
                         Excerpt = excerpt,

@@ -19,11 +19,17 @@ internal sealed record NotificationScope(
     List<(Guid Since, List<Guid> Topics)> InChannels
 )
 {
-    /// <summary>The channels whose new posts can change <see cref="InChannels"/>.</summary>
+    /// <summary>The channels and topics whose posts can change <see cref="InChannels"/>.</summary>
     public required IReadOnlyCollection<Guid> Watched { get; init; }
 
     /// <summary>Their groups, and after which id the mentions of each count.</summary>
     public required List<(Group Group, Guid Since)> Groups { get; init; }
+
+    /// <inheritdoc cref="Commitments.OfAsync"/>
+    public required IReadOnlyDictionary<Guid, Guid?> Committed { get; init; }
+
+    /// <summary>Null unless they follow the topic because they have committed to it.</summary>
+    public Guid? CommittedSince(Guid topic) => Committed.GetValueOrDefault(topic);
 }
 
 /// <summary>Finds the <see cref="NotificationScope"/> in memory, as of the feed's last step.</summary>
@@ -35,6 +41,7 @@ public sealed class NotificationScopes(
     ReaderTopics reader,
     Inbox inbox,
     IEnumerable<IFollowedTopics> followed,
+    Commitments commitments,
     Versions versions,
     RowDates dates
 )
@@ -82,7 +89,8 @@ public sealed class NotificationScopes(
     {
         var (me, table) = (viewer.Account!.Value, directory.Known);
         var channels = await levels.OfAsync(me, cancel);
-        var others = new List<(Guid Topic, Guid Since)>();
+        var committed = await commitments.OfAsync(me, cancel);
+        List<(Guid Topic, Guid Since)> others = [.. committed.Where(c => c.Value is not null).Select(c => (c.Key, c.Value!.Value))];
         foreach (var source in followed)
             others.AddRange(await source.OfAsync(viewer, cancel));
         var ofTopics = table
@@ -91,6 +99,7 @@ public sealed class NotificationScopes(
             .ToList();
         HashSet<Guid> watched = [.. channels.Followed.Keys, .. ofTopics.Select(t => t.Channel)];
         var marks = await reader.OfAsync(watched.Select(channel => (me, channel)), cancel);
+        watched.UnionWith(committed.Keys);
         var ofChannels =
             from channel in channels.Followed
             from place in table.Pinned(channel.Key, viewer, MaxInChannels).Concat(table.Recent(channel.Key, viewer, null, MaxInChannels))
@@ -111,6 +120,7 @@ public sealed class NotificationScopes(
         {
             Watched = watched,
             Groups = GroupsOf(viewer),
+            Committed = committed,
         };
     }
 
@@ -120,7 +130,7 @@ public sealed class NotificationScopes(
         var channels = topics.Distinct().ToDictionary(topic => topic, directory.Known.ChannelOf);
         return
         [
-            .. channels.Where(t => scope.Channels.Mutes(t.Key, t.Value)).Select(t => t.Key),
+            .. channels.Where(t => scope.Channels.Mutes(t.Key, t.Value) && scope.CommittedSince(t.Key) is null).Select(t => t.Key),
             .. await inbox.UnwantedAsync(scope.Viewer, channels.Where(t => t.Value == Conversations.Channel).Select(t => t.Key), cancel),
         ];
     }

@@ -64,7 +64,9 @@ public sealed class TopicNews(
         foreach (var (id, (known, _)) in active)
         {
             var state = stateOf(id);
-            if (state.Level is NotificationLevel.Mute or NotificationLevel.Normal || state.Mark >= known?.Latest)
+            var isFollowed =
+                state.Level is not (NotificationLevel.Mute or NotificationLevel.Normal) || scope.CommittedSince(id) is not null;
+            if (!isFollowed || state.Mark >= known?.Latest)
                 continue;
             // In the last three cases, an earlier post can be the newest one for this reader.
             if (
@@ -88,6 +90,8 @@ public sealed class TopicNews(
         void AddIfNew(Guid topic, Guid post, Guid author)
         {
             var (state, since, date) = (stateOf(topic), active[topic].Since, dates.Of(post));
+            if (state.Level == NotificationLevel.Normal && scope.CommittedSince(topic) is { } committed)
+                since = dates.Of(committed);
             var mark = state.Mark > since ? state.Mark : since;
             if (date > mark && author != me)
                 found.Add(new(post, topic, author, mark, state.MovedMark, date <= stateOf(me).Mark));

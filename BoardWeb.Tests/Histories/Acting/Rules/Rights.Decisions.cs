@@ -97,7 +97,8 @@ internal sealed partial class Rights
         property switch
         {
             "title" => Renames(topic) || (value == "…" && LosesTitle(topic)),
-            "idea-status" or "assignee" => ChangesTopic(topic),
+            "idea-status" => ChangesTopic(topic) || IsAssigneeOf(topic),
+            "assignee" => ChangesTopic(topic),
             "locked" or "pinned" or "hidden" or "posts-moved" or "merged-into" => ChangesTopic(topic),
             "timer-lock" or "timer-unpin" or "timer-answer" => ChangesTopic(topic),
             "channel" => ChangesTopic(topic) && Me.ModeratesChannel(value),

@@ -49,6 +49,7 @@ internal sealed partial class Rights(Step step)
             "ended_session" or "push_device" or "sign_up_answer" or "bookmark" or "account_block" or "draft" => IsPersonally(
                 row["account_id"]
             ),
+            "calendar_address" => IsPersonally(row["account_id"]),
             "here_choice" => IsSelf(row["account_id"]) && Me.HasConversations,
             "mail_choice" or "mail_subscription" or "digest_choice" or "language_choice" or "read_mark" => IsSelf(row["account_id"]),
             "attention" => IsSelf(row["account_id"])
@@ -61,7 +62,7 @@ internal sealed partial class Rights(Step step)
             ),
             "person_note" => Me.IsStaff && row["account_id"] != Me.Account,
             "invitation" => Me.IsStaff && (row["group_id"] == "" || Me.AddsToGroup(row["group_id"])),
-            "invitation_mail" => Me.Administers,
+            "invitation_mail" or "invitation_text" or "announcement_file" => Me.Administers,
             "group_member" => ChangesMembership(row),
             "channel" => Me.IsStaff || (Me.Writes && State.Has(BoardState.Board, "board-channels")),
             "topic" when row["channel_id"] == Sight.Conversations => Me.Writes && Me.HasConversations,
@@ -335,6 +336,14 @@ internal sealed partial class Rights(Step step)
         && (step.Creates("topic", to) || ChangesTopic(Rows.Find("topic", to)));
 
     private bool ChangesTopic(Row? topic) => Me.Moderates(topic) && !State.IsConversation(topic!["id"]);
+
+    private bool IsAssigneeOf(Row? topic) =>
+        Me.Writes
+        && Me.Sees(topic)
+        && IsUnlocked(topic!["id"])
+        && !State.IsHidden(topic["id"])
+        && Rows.Decided(topic["id"], "assignee") is [_, ..] assignee
+        && State.OwnerOf(assignee) == Me.Account;
 
     private bool ChangesDocument(Row row)
     {
