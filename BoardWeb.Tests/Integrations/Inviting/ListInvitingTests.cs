@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Integrations.Inviting;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Tests.Access;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
@@ -51,6 +52,41 @@ public sealed partial class ListInvitingTests(AccessBoards boards) : IAsyncLifet
         Assert.Equal(_ben, again.QuerySelector("#valid")!.TextContent);
         var moderator = await _board.PersonAsync(Roles.Moderator);
         Assert.DoesNotContain(_ann, (await moderator.Browser.GoAsync("/admin/invitations")).QuerySelector("#links")!.OuterHtml);
+    }
+
+    [Fact]
+    public async Task The_invited_address_is_proposed_and_only_the_link_of_its_email_confirms_it()
+    {
+        var (cy, dee) = ($"cy.{_ann}", $"dee.{_ann}");
+        await PreviewAsync($"{_ann}, {_ben}, {cy}, {dee}", ("Message", "Dear all,\r\nthe **boats** go in on <b>Saturday</b>."));
+        await _owner.SendAsync("#send");
+        await UntilAsync(dee, "was sent");
+        var letter = Assert.Single(_board.Mails.To(_ann));
+        Assert.Contains("Dear all,\nthe boats go in on <b>Saturday</b>.", letter.TextBody!.ReplaceLineEndings("\n"));
+        Assert.Contains("<strong>boats</strong> go in on &lt;b&gt;", letter.HtmlBody);
+        var shown = Link().Match((await RowAsync(_ben)).TextContent).Value;
+
+        Assert.True(await JoinAsync(_ann, MailedLink(_ann), _ann.ToUpperInvariant()));
+        Assert.False(await JoinAsync(_ben, shown, _ben));
+        Assert.False(await JoinAsync(cy, Link().Match(MailedLink(cy)).Value + Link().Replace(MailedLink(dee), ""), cy));
+        Assert.False(await JoinAsync(dee, MailedLink(dee), $"other.{dee}"));
+
+        await _board.Mails.WaitAsync($"other.{dee}");
+        Assert.Empty(_board.Mails.To(_ann.ToUpperInvariant()));
+        Assert.Empty((await _board.Browser().GoAsync(MailedLink(_ann))).QuerySelector("#address")!.GetAttribute("value") ?? "");
+
+        string MailedLink(string to) => Regex.Match(_board.Mails.To(to)[0].TextBody!, @"/invite/\S+").Value;
+
+        async Task<bool> JoinAsync(string invited, string link, string entered)
+        {
+            var (browser, name) = (_board.Browser(), $"Person {PageTests.Unique()}");
+            Assert.Equal(invited, (await browser.GoAsync(link)).QuerySelector("#address")!.GetAttribute("value"));
+            await browser.SendAsync("main form", ("Name", name), ("Password", "a long phrase of mine"), ("Address", entered));
+            var account = (await _board.AccountAsync(name)).Id;
+            var isConfirmed = (await _board.Node.Service<MailAddresses>().OfAsync(account, default)).Confirmed;
+            Assert.Equal(isConfirmed, (await _board.Node.Service<MailChoices>().OfAsync(account, default)).Enabled);
+            return isConfirmed;
+        }
     }
 
     [Fact]

@@ -11,6 +11,8 @@ namespace Connect.BoardWeb.Integrations.Inviting;
 public sealed class InvitationLetters(
     InvitationTable table,
     Invitations invitations,
+    MailedInvitations mailed,
+    InvitedAddresses addresses,
     AccountCache accounts,
     MailComposer composer,
     MailIds ids
@@ -34,13 +36,15 @@ public sealed class InvitationLetters(
             || await accounts.FindAsync(stored.Creator, cancel) is not { } creator
         )
             return null;
+        var text = await mailed.TextOfAsync(mail, cancel);
         var language = await composer.LanguageOfAsync(Guid.Empty, mail.Language, cancel);
         // The culture applies until the end of this async method.
         (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (language, language);
         var letter = new Letter(T["InviteList.Subject", composer.BoardName], T["InviteList.Letter", creator.Name, composer.BoardName])
         {
             Notes = stored.ExpiresAt is { } end ? [T["InviteList.LetterEnd", Times.Format(end)]] : [],
-            Action = new(T["InviteList.Accept"], $"/invite/{invitation.Code}"),
+            Items = text.Length == 0 ? [] : [new LetterItem(null, null, null, text) { IsOfBoard = true }],
+            Action = new(T["InviteList.Accept"], $"/invite/{invitation.Code}?{InvitedAddresses.Parameter}={addresses.ProofOf(mail)}"),
             Because = T["InviteList.Because"],
         };
         var message = await composer.MakeAsync(letter, "", mail.Address);

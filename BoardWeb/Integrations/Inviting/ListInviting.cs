@@ -8,6 +8,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Inviting;
 
@@ -46,8 +47,15 @@ public sealed class ListInviting(
     }
 
     /// <summary>The emails get the current language. After a failure, the same list invites only those who are left.</summary>
+    /// <param name="text">Markdown for each email, at most <see cref="CoreTables.MaxInvitationText"/> characters; may be empty.</param>
     /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table.</exception>
-    public async Task<Outcome> InviteAsync(ClaimsPrincipal user, AddressList list, InvitationRequest each, CancellationToken cancel)
+    public async Task<Outcome> InviteAsync(
+        ClaimsPrincipal user,
+        AddressList list,
+        InvitationRequest each,
+        string text,
+        CancellationToken cancel
+    )
     {
         if (await writer.WhyNotAsync(user, each, cancel) is { } refusal)
             return refusal;
@@ -57,7 +65,7 @@ public sealed class ListInviting(
         {
             WriteResult? result = null;
             foreach (var some in (await CheckAsync(user, list, each.Group, cancel)).Addresses.Chunk(AtOnce))
-                result = await WriteAsync(user, some, each, Language.OfPage);
+                result = await WriteAsync(user, some, each, text, Language.OfPage);
             return result ?? await writes.WriteAsync(Write.Nothing);
         }
         finally
@@ -68,14 +76,24 @@ public sealed class ListInviting(
 
     public void Dispose() => _turn.Dispose();
 
-    private Task<WriteResult> WriteAsync(ClaimsPrincipal user, string[] addresses, InvitationRequest each, string language)
+    private Task<WriteResult> WriteAsync(ClaimsPrincipal user, string[] addresses, InvitationRequest each, string text, string language)
     {
         var prepared = Array.ConvertAll(addresses, address => (Address: address, writer.Prepare(user, each).Rows));
-        return writes.WriteAsync(
-            new(next => [.. prepared.SelectMany(one => WithMail(next, one.Rows(next), one.Address))]) { Everywhere = true }
-        );
+        return writes.WriteAsync(new(next => [.. Rows(next)]) { Everywhere = true });
 
-        NewRow[] WithMail(Func<Guid> next, NewRow[] invitation, string address) =>
-            [.. invitation, new InvitationMail(next(), invitation[0].Id, address, language, InvitationMail.Due).ToRow()];
+        IEnumerable<NewRow> Rows(Func<Guid> next)
+        {
+            foreach (var (address, rowsOf) in prepared)
+            {
+                var invitation = rowsOf(next);
+                var mail = new InvitationMail(next(), invitation[0].Id, address, language, InvitationMail.Due);
+                foreach (var row in invitation.Append(mail.ToRow()))
+                    yield return row;
+                if (text.Length > 0)
+                    yield return new(next(), CoreTables.InvitationText, [mail.Invitation, mail.Id, text]);
+            }
+            if (text.Length > 0)
+                yield return new NewRestriction(next(), RestrictionKind.InvitationTexts);
+        }
     }
 }

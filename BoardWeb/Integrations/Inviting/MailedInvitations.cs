@@ -40,6 +40,15 @@ public sealed class MailedInvitations(BoardDatabase database, ChangeFeed feed, I
     public Task<List<InvitationMail>> OfAsync(IEnumerable<Guid> invited, CancellationToken cancel) =>
         ReadAsync("x.invitation_id IN @ids", new { ids = invited.Select(Ids.Bytes) }, cancel);
 
+    /// <summary>The Markdown that its sender has added; empty if there is none.</summary>
+    public async Task<string> TextOfAsync(InvitationMail mail, CancellationToken cancel)
+    {
+        var sql = $"SELECT {ErasedContent.Value(CoreTables.InvitationText, "body")} FROM invitation_text x WHERE x.mail_id = @id LIMIT 1";
+        return feed.Has(CoreTables.InvitationText)
+            ? await database.ReadAsync(c => c.ExecuteScalar<string?>(sql, new { id = Ids.Bytes(mail.Id) }), cancel) ?? ""
+            : "";
+    }
+
     /// <summary>Those of the addresses that have got, or will get, a working invitation with this group.</summary>
     public async Task<HashSet<string>> InvitedAmongAsync(List<string> addresses, Guid? group, CancellationToken cancel)
     {

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Inviting;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.Node.Tables;
 using Microsoft.AspNetCore.Mvc;
@@ -13,12 +14,17 @@ public abstract class EntryPage : BoardPage
 {
     private readonly List<Func<Func<Guid>, Guid, IEnumerable<NewRow>>> _parts = [];
 
+    private bool _isConfirmed;
+
     [BindProperty]
     public string? Address { get; set; }
 
     public bool NeedsAddress => IsSignUp && Rules.NeedsAddress;
 
-    public virtual bool AsksForAddress => NeedsAddress;
+    public virtual bool AsksForAddress => NeedsAddress || (Invited is not null && Mails.IsSetUp);
+
+    /// <summary>Null unless this browser has opened an invitation that was sent by email.</summary>
+    public InvitedAddress? Invited { get; private set; }
 
     public IReadOnlyList<OwnQuestion> Questions => field ??= IsSignUp ? Rules.Questions : [];
 
@@ -39,6 +45,18 @@ public abstract class EntryPage : BoardPage
     /// <summary>Empty if the form has none.</summary>
     public string AnswerTo(OwnQuestion question) =>
         Request.HasFormContentType ? (Request.Form[question.Field].FirstOrDefault() ?? "").ReplaceLineEndings("\n").Trim() : "";
+
+    protected override async Task<bool> FindAsync(CancellationToken cancel)
+    {
+        if (IsSignUp && InvitationCode is { } code)
+        {
+            var addresses = HttpContext.RequestServices.GetRequiredService<InvitedAddresses>();
+            Invited = await addresses.FindAsync(code, Request.Cookies[InvitedAddresses.Cookie], cancel);
+        }
+        if (!HttpMethods.IsPost(Request.Method))
+            Address = Invited?.Address;
+        return true;
+    }
 
     /// <summary>Adds the errors of these fields to the form.</summary>
     protected async Task CheckEntryAsync(CancellationToken cancel)
@@ -78,14 +96,30 @@ public abstract class EntryPage : BoardPage
         }
     }
 
+    /// <summary>Confirms the address of the new account if its invitation proves it. Call it before the account is read.</summary>
+    /// <returns>The result with the position of the last write.</returns>
+    protected async Task<WriteResult> ConfirmInvitedAsync(WriteResult created)
+    {
+        if (Invited?.Confirms(Address) != true)
+            return created;
+        var addresses = HttpContext.RequestServices.GetRequiredService<MailAddresses>();
+        if (await addresses.ConfirmAsync(created.Ids[0], Address!, CancellationToken.None) is not { } confirmed)
+            return created;
+        _isConfirmed = true;
+        return confirmed with { Ids = created.Ids };
+    }
+
     /// <summary>Sends the confirmation link, and leads on. An account that must confirm its address gets the page where it can correct
     /// it.</summary>
     protected IActionResult Entered(AccountView account, string next, WriteResult result)
     {
         if (InvitationCode is not null)
             Response.Cookies.Delete(SignUpRules.Cookie);
-        if (Address is not null)
-            Mails.AskToConfirm(account, Address);
-        return Written(Standings.AwaitsAddress(account) ? "/account/mail" : next, result, Address is null ? null : Confirmation.MailSent);
+        if (Request.Cookies.ContainsKey(InvitedAddresses.Cookie))
+            Response.Cookies.Delete(InvitedAddresses.Cookie);
+        var asks = Address is not null && !_isConfirmed;
+        if (asks)
+            Mails.AskToConfirm(account, Address!);
+        return Written(Standings.AwaitsAddress(account) ? "/account/mail" : next, result, asks ? Confirmation.MailSent : null);
     }
 }

@@ -92,6 +92,7 @@ public sealed class ExternalModel(
             return FormWithErrors(StatusCodes.Status409Conflict);
         }
         await HttpContext.SignOutAsync(SignInProviders.Scheme);
+        result = await ConfirmInvitedAsync(result);
         var created = await accounts.FindAsync(result.Ids[0], cancel) ?? new(result.Ids[0], Name!, null, SubjectState.Empty);
         await sessions.BeginAsync(HttpContext, await signIns.ApplyAsync(created, who, cancel));
         return Entered(created, SafeReturn(ReturnUrl), result);

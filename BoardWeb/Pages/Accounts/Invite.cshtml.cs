@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Integrations.Inviting;
 using Connect.BoardWeb.Moderation;
 using Microsoft.AspNetCore.Mvc;
 
@@ -22,18 +23,17 @@ public sealed class InviteModel(Invitations invitations, InvitedMembers members)
             Offer = await members.OfferAsync(User, invitation, cancel);
             return Page();
         }
-        Response.Cookies.Append(
-            SignUpRules.Cookie,
-            Code,
-            new()
-            {
-                HttpOnly = true,
-                SameSite = SameSiteMode.Lax,
-                Secure = Request.IsHttps,
-                MaxAge = SignUpRules.Validity,
-                IsEssential = true,
-            }
-        );
+        var kept = new CookieOptions
+        {
+            HttpOnly = true,
+            SameSite = SameSiteMode.Lax,
+            Secure = Request.IsHttps,
+            MaxAge = SignUpRules.Validity,
+            IsEssential = true,
+        };
+        Response.Cookies.Append(SignUpRules.Cookie, Code, kept);
+        if (Request.Query[InvitedAddresses.Parameter] is [{ Length: > 0 and <= InvitedAddresses.MaxProof } proof])
+            Response.Cookies.Append(InvitedAddresses.Cookie, proof, kept);
         // Somebody who signs in instead comes back to join the group.
         var hasGroup = invitation is { IsOpen: true, AddsTo: not null };
         return LocalRedirect(hasGroup ? $"/signup?returnUrl={Uri.EscapeDataString(Here)}" : "/signup");

@@ -38,6 +38,7 @@ public abstract class NewAccountPage(Passwords passwords, AccountReader accounts
             ModelState.AddModelError(nameof(Name), T["NameTaken"]);
             return FormWithErrors(StatusCodes.Status409Conflict);
         }
+        result = await ConfirmInvitedAsync(result);
         var created = await accounts.FindAsync(result.Ids[0], cancel) ?? new(result.Ids[0], Name!, null, SubjectState.Empty);
         await sessions.BeginAsync(HttpContext, created);
         return Entered(created, next, result);

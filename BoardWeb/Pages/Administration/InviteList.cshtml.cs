@@ -1,9 +1,11 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Inviting;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Tables;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
@@ -29,6 +31,14 @@ public sealed class InviteListModel(ListInviting inviting, InvitationGroups allo
 
     [BindProperty]
     public Guid? Group { get; set; }
+
+    /// <summary>Markdown for each email.</summary>
+    [BindProperty]
+    public string? Message
+    {
+        get;
+        set => field = value?.ReplaceLineEndings("\n").Trim();
+    }
 
     public IReadOnlyList<Group> Groups { get; private set; } = [];
 
@@ -64,7 +74,7 @@ public sealed class InviteListModel(ListInviting inviting, InvitationGroups allo
         // The preview sends only what it has shown as valid.
         if (list.Entries.Any(entry => entry.Fault is not null))
             return await OnPostPreviewAsync(cancel);
-        var outcome = await inviting.InviteAsync(User, list, new("", Days, MaxUses: 1, Group, AllowMoreReaders), cancel);
+        var outcome = await inviting.InviteAsync(User, list, new("", Days, MaxUses: 1, Group, AllowMoreReaders), Message ?? "", cancel);
         if (outcome.Refusal is { IsQuestion: true } question)
             return Ask(Question.OfMoreReaders(question.Reason) with { Button = T["InviteList.Send"], Hint = null }, question.Status);
         return outcome.Result is { } result
@@ -93,6 +103,9 @@ public sealed class InviteListModel(ListInviting inviting, InvitationGroups allo
 
     private AddressList? ListOrErrors()
     {
+        Message = TypedNumbers.Keep(Message);
+        if (Message?.Length > CoreTables.MaxInvitationText)
+            AddError(nameof(Message), T["InviteList.MessageTooLong", CoreTables.MaxInvitationText, Message.Length]);
         if (!ModelState.IsValid)
             return null;
         var list = Addresses?.Length > AddressList.MaxSize ? null : AddressList.Of(Addresses ?? "", Column);

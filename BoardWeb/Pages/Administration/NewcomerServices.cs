@@ -15,6 +15,7 @@ internal static class NewcomerServices
         services.AddSingleton<FirstStepChecks>().AddSingleton<DemoRows>();
         services
             .AddSingleton<MailedInvitations>()
+            .AddSingleton<InvitedAddresses>()
             .AddSingleton<ListInviting>()
             .AddSingleton<InvitationLetters>()
             .AddJobs<InvitationSender>()
