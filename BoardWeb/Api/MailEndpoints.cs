@@ -75,7 +75,8 @@ internal static class MailEndpoints
         services.AddSingleton<DigestSender>().AddJobs<DigestScheduler>();
         services.AddSingleton<MailChoices>().AddSingleton<ICallbackRoute, NotificationMails>();
         services.AddSingleton<MailSubscriptions>().AddSingleton<MailPace>().AddSingleton<PostMailer>().AddSingleton<FollowedPosts>();
-        services.AddSingleton<Announcements>().AddSingleton<WeeklySummary>().AddSingleton<BestTopics>().AddSingleton<MailingRecipients>();
+        services.AddSingleton<Announcements>().AddSingleton<AnnouncementFiles>();
+        services.AddSingleton<WeeklySummary>().AddSingleton<BestTopics>().AddSingleton<MailingRecipients>();
         services.AddSingleton<MailingSender>().AddSingleton<MailingRound>().AddJobs<MailingScheduler>();
         services.AddSingleton(CallbackDelays.Default).AddSingleton<CallbackLog>().AddSingleton<CallbackReader>();
         services.AddProjection<CallbackTriggers>().AddSingleton<CallbackSender>().AddHostedService<CallbackScheduler>();

@@ -1,3 +1,5 @@
+using MimeKit;
+
 namespace Connect.BoardWeb.Integrations.Mail;
 
 /// <summary>What an email says, in the reader's language. <see cref="MailComposer"/> gives it the look of the board. All texts are plain,
@@ -24,6 +26,8 @@ public sealed record Letter(string Subject, string Lead)
 
     /// <summary>The email says that an answer to it becomes a post.</summary>
     public bool TakesReplies { get; init; }
+
+    public IReadOnlyList<LetterFile> Files { get; init; } = [];
 }
 
 /// <param name="Markdown">The whole text of a post. If it were cut, a spoiler could lose its end and be shown.</param>
@@ -34,3 +38,18 @@ public sealed record LetterItem(string? Title, string? Address, string? Byline, 
 }
 
 public sealed record LetterLink(string Text, string Address);
+
+/// <summary>An attachment.</summary>
+/// <param name="Type">The media type.</param>
+public sealed record LetterFile(string Name, string Type, byte[] Bytes)
+{
+    /// <summary>In base64, so that no mail server changes the line endings of a text.</summary>
+    public MimePart ToPart() =>
+        new(ContentType.TryParse(Type, out var type) ? type : new("application", "octet-stream"))
+        {
+            Content = new MimeContent(new MemoryStream(Bytes, writable: false)),
+            ContentDisposition = new(ContentDisposition.Attachment),
+            ContentTransferEncoding = ContentEncoding.Base64,
+            FileName = Name,
+        };
+}

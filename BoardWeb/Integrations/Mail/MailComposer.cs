@@ -41,6 +41,8 @@ public sealed partial class MailComposer(
         var body = new BodyBuilder { TextBody = EmptyLines().Replace(text, "\n\n").Trim() + "\n", HtmlBody = await HtmlAsync(view) };
         if (png is not null)
             body.LinkedResources.Add("logo.png", png, new ContentType("image", "png")).ContentId = logoId;
+        foreach (var file in letter.Files)
+            body.Attachments.Add(file.ToPart());
 
         var message = new MimeMessage { Date = time.GetUtcNow(), Body = body.ToMessageBody() };
         message.SetSubject(letter.Subject);

@@ -64,17 +64,16 @@ public sealed class Announcements(
         return [.. from a in listed let n = counts.GetValueOrDefault(a.Id) select new AnnouncementProgress(a, n.Sent, n.Failed)];
     }
 
-    public Mailing MailingOf(Announcement announcement) => MailingOf(announcement.Id, announcement.Text);
-
-    public Mailing MailingOf(Guid id, AnnouncementText text) =>
-        new(id, MailKind.Announcement, Subscription.Announcements, text.Group, (_, _) => Task.FromResult<Letter?>(LetterOf(text)));
+    public Mailing MailingOf(Guid id, AnnouncementText text, IReadOnlyList<LetterFile>? files = null) =>
+        new(id, MailKind.Announcement, Subscription.Announcements, text.Group, (_, _) => Task.FromResult<Letter?>(LetterOf(text, files)));
 
     /// <summary>In the current language. It does not name the group, which can be hidden from its members.</summary>
-    public Letter LetterOf(AnnouncementText text) =>
+    public Letter LetterOf(AnnouncementText text, IReadOnlyList<LetterFile>? files = null) =>
         new(text.Subject, T["Announce.Lead", composer.BoardName])
         {
             Items = [new LetterItem(text.Subject, null, null, text.Body) { IsOfBoard = true }],
             Because = T["Announce.Because", composer.BoardName],
+            Files = files ?? [],
         };
 
     /// <summary>The id for a request. The same request has the same one on all nodes, so nobody gets the announcement twice.</summary>
@@ -82,12 +81,17 @@ public sealed class Announcements(
         Ids.Of(SHA256.HashData(Encoding.UTF8.GetBytes($"{author:N} {requestKey}"))[..16]);
 
     /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
-    public Task<WriteResult> BeginAsync(Guid id, Guid author, AnnouncementText text, int recipients)
+    public Task<WriteResult> BeginAsync(Guid id, Guid author, AnnouncementText text, int recipients, params Guid[] files)
     {
         object?[] values = [id, author, text.Group, text.Subject, text.Body, recipients, AnnouncementState.Begun];
         return writes.WriteAsync(
             new(
-                next => [new NewRow(next(), CoreTables.Announcement, values), Logged(next(), author, AnnouncementState.Begun)],
+                next =>
+                    [
+                        .. files.Select(file => new NewRow(next(), CoreTables.AnnouncementFile, [id, file])),
+                        new NewRow(next(), CoreTables.Announcement, values),
+                        Logged(next(), author, AnnouncementState.Begun),
+                    ],
                 new("announcement", "announcement_id", Ids.Bytes(id))
             )
         );

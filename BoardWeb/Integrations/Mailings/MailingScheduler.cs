@@ -12,6 +12,7 @@ namespace Connect.BoardWeb.Integrations.Mailings;
 /// other. An idle node sends no statement.</summary>
 public sealed class MailingScheduler(
     Announcements announcements,
+    AnnouncementFiles attached,
     WeeklySummary summary,
     MailingRound rounds,
     SenderSelection sender,
@@ -61,8 +62,13 @@ public sealed class MailingScheduler(
         {
             if (_tried.TryGetValue(announcement.Id, out var tried) && time.GetElapsedTime(tried) < RetryPause)
                 continue;
+            if (await attached.OfAsync(announcement, cancel) is not { } files)
+            {
+                _tried[announcement.Id] = time.GetTimestamp();
+                continue;
+            }
             var result = await rounds.RunAsync(
-                announcements.MailingOf(announcement),
+                announcements.MailingOf(announcement.Id, announcement.Text, files),
                 async () => MaySend && await announcements.ContinuesAsync(announcement, cancel),
                 cancel
             );

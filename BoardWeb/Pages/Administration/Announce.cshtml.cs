@@ -4,14 +4,17 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Mailings;
+using Connect.BoardWeb.Publishing.Files;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Writes, previews, sends and stops announcements.</summary>
 [Needs(nameof(Right.Announce))]
+[TakesFiles]
 public sealed class AnnounceModel(
     Announcements announcements,
+    AnnouncementFiles attachments,
     MailingRecipients recipients,
     GroupDirectory groups,
     AccountReader accounts,
@@ -31,6 +34,16 @@ public sealed class AnnounceModel(
     /// <summary>The id of a group; null for all members. It is a text, so that a wrong value cannot mean all members.</summary>
     [BindProperty]
     public string? To { get; set; }
+
+    /// <summary>Chosen just now. The editor would put those of a field with the usual name into the text.</summary>
+    [BindProperty]
+    public List<IFormFile>? Chosen { get; set; }
+
+    /// <summary>The ids of files that an earlier preview has saved.</summary>
+    [BindProperty]
+    public List<Guid> Attached { get; set; } = [];
+
+    public List<StoredFile> Attachments { get; private set; } = [];
 
     public bool IsSetUp => sender.IsSetUp;
 
@@ -58,7 +71,10 @@ public sealed class AnnounceModel(
         var me = Me!.Value;
         if ((await addresses.OfAsync(me, cancel)).ConfirmedAddress is not { } address)
             return Refused(Refusal.Conflict(T["Announce.NoAddress"]));
-        var letter = announcements.LetterOf(text) with { Unsubscribe = subscriptions.LinkToEnd(me, Subscription.Announcements) };
+        var letter = announcements.LetterOf(text, await attachments.ReadAsync(Attachments, cancel)) with
+        {
+            Unsubscribe = subscriptions.LinkToEnd(me, Subscription.Announcements),
+        };
         using var message = await composer.MakeAsync(letter, User.Identity!.Name!, address);
         if (await sender.SendAsync(message, MailKind.Announcement, me, cancel) != MailOutcome.Sent)
             return Refused(Refusal.Conflict(T["Announce.TestFailed"]));
@@ -72,10 +88,17 @@ public sealed class AnnounceModel(
             return FormWithErrors();
         if (Recipients is not (> 0 and var count))
             return Refused(Refusal.Conflict(T["Announce.Nobody"]));
+        // The question sends the form again, but without its files.
+        if (Chosen is [_, ..])
+            return Page();
         if (!IsConfirmed)
             return Ask(new(T["Announce.Ask"], T.Count("Announce.AskEffect", count, text.Subject), T["Announce.Send"]));
-        var id = Announcements.IdOf(Me!.Value, KeyOf(text.Subject, text.Body, To) ?? $"{Guid.NewGuid()}");
-        return Written(Address, await announcements.BeginAsync(id, Me.Value, text, count));
+        var files = Attachments.Select(file => file.Id).ToArray();
+        var id = Announcements.IdOf(
+            Me!.Value,
+            KeyOf([text.Subject, text.Body, To, .. files.Select(file => $"{file}")]) ?? $"{Guid.NewGuid()}"
+        );
+        return Written(Address, await announcements.BeginAsync(id, Me.Value, text, count, files));
     }
 
     public async Task<IActionResult> OnPostStopAsync(Guid announcement, CancellationToken cancel) =>
@@ -92,6 +115,17 @@ public sealed class AnnounceModel(
         return true;
     }
 
+    /// <summary>Saves the chosen files, also if the form has other errors.</summary>
+    private async Task AttachAsync(CancellationToken cancel)
+    {
+        var saved = await HttpContext.RequestServices.GetRequiredService<FormFiles>().SaveAsync(Chosen, User, ModelState, cancel);
+        Attachments = await attachments.OwnAsync(Me!.Value, [.. Attached, .. saved.Select(file => file.Id)], cancel);
+        if (Attached.Except(Attachments.Select(file => file.Id)).Any())
+            AddError(FormFiles.Field, T["Announce.FileGone"]);
+        else if (Attachments.Count > AnnouncementFiles.MaxFiles || Attachments.Sum(file => file.Whole.Size) > AnnouncementFiles.MaxBytes)
+            AddError(FormFiles.Field, T["Announce.FilesTooLarge", AnnouncementFiles.MaxFiles, AnnouncementFiles.MaxBytes / 1_000_000]);
+    }
+
     /// <summary>Counts the recipients. Null if the form has errors.</summary>
     private async Task<AnnouncementText?> CheckAsync(CancellationToken cancel)
     {
@@ -101,6 +135,7 @@ public sealed class AnnounceModel(
         AddError(nameof(Subject), PostRules.Title(Subject));
         AddError(nameof(Body), PostRules.Body(Body).Fault);
         AddError(nameof(To), To is not null && group is null ? T["Announce.NoGroup"] : null);
+        await AttachAsync(cancel);
         if (!ModelState.IsValid)
             return null;
         var text = new AnnouncementText(Subject!, Body!, group?.Id);

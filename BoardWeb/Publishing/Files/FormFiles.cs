@@ -27,25 +27,34 @@ public sealed class FormFiles(FileStorage storage)
         CancellationToken cancel
     )
     {
-        if (files is not { Count: > 0 })
+        if (await SaveAsync(files, user, faults, cancel) is not [_, ..] saved)
             return text;
-        if (files.Count > FileRules.MaxInForm)
+        var links = string.Join("\n\n", saved.Select(file => file.Markdown));
+        return string.IsNullOrWhiteSpace(text) ? links : $"{text.TrimEnd()}\n\n{links}";
+    }
+
+    /// <summary>As <see cref="AddAsync"/>, but returns the saved files.</summary>
+    public async Task<List<StoredFile>> SaveAsync(
+        IReadOnlyList<IFormFile>? files,
+        ClaimsPrincipal user,
+        ModelStateDictionary faults,
+        CancellationToken cancel
+    )
+    {
+        if (files?.Count > FileRules.MaxInForm)
         {
             faults.AddModelError(Field, T["TooManyFiles", files.Count, FileRules.MaxInForm]);
-            return text;
+            return [];
         }
-        List<string> named = [];
-        foreach (var file in files)
+        List<StoredFile> saved = [];
+        foreach (var file in files ?? [])
         {
             if (await StoreAsync(file, user, cancel) is var stored && stored.File is { } kept)
-                named.Add(kept.Markdown);
+                saved.Add(kept);
             else
                 faults.AddModelError(Field, $"{FileRules.Name(file.FileName, FileKind.Text)[..^4]}: {stored.Fault}");
         }
-        if (named.Count == 0)
-            return text;
-        var links = string.Join("\n\n", named);
-        return string.IsNullOrWhiteSpace(text) ? links : $"{text.TrimEnd()}\n\n{links}";
+        return saved;
     }
 
     private async Task<UploadResult> StoreAsync(IFormFile file, ClaimsPrincipal user, CancellationToken cancel)
