@@ -5,6 +5,7 @@ using Connect.Backup.Restoring;
 using Connect.Backup.Snapshots;
 using Connect.Backup.Stores;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Features.Events;
 using Connect.BoardWeb.Features.Push;
 using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Integrations.Callbacks;
@@ -365,6 +366,10 @@ public sealed partial class OurPeopleTests(OrganizationStage stage) : IClassFixt
         var message = await node.Service<CallbackReader>().MessageAsync(account, call, source, default);
         using var notification = await node.Service<PostMailer>().MakeAsync(account, called.Address, message, inbox, default);
         using var token = on.Ring.B.Client(called.Token);
+        await calls.CallAsync($"PUT posts/{call.Post}/event", new { startsAt = DateTimeOffset.UtcNow.AddDays(90) });
+        await node.Service<CalendarAddresses>().CreateAsync(account.Id, default);
+        var calendar = Assert.Single(await node.Service<CalendarAddresses>().OfAsync(account.Id, default)).Path;
+        using var app = on.Ring.B.Client();
 
         await on.AfterAsync(22);
         Assert.Equal(0, Warnings());
@@ -398,6 +403,7 @@ public sealed partial class OurPeopleTests(OrganizationStage stage) : IClassFixt
             ann.Browser.MoveTo(node.Url);
             await on.Ring.B.StepAsync();
             await token.ExpectAsync(has ? 200 : 401, "GET channels");
+            Assert.Equal(has, (await app.GetStringAsync(calendar)).Contains("VEVENT"));
             Assert.Equal(has, (await token.GetAsync("/feed")).IsSuccessStatusCode);
             var now = await on.AccountAsync(ann);
             Assert.Equal(has, (await node.Service<PushDevices>().OfAsync(now, default)).Count > 0);

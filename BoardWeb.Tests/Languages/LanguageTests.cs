@@ -232,6 +232,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             "/account/close",
             "/account/profile",
             "/account/push",
+            "/account/calendar",
             "/files",
             $"/f/{file}",
             "/notifications",

@@ -303,6 +303,7 @@ public sealed partial class BrowserTests
         [
             "/account/mail",
             "/account/push",
+            "/account/calendar",
             "/account/sign-in",
             "/account/two-factor",
             "/account/sessions",

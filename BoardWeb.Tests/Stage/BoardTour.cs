@@ -64,6 +64,7 @@ public sealed partial class BoardTour(BoardNode node, string token, WebhookRecei
         "/account/close",
         "/account/profile",
         "/account/push",
+        "/account/calendar",
         "/account/sign-in",
         "/account/sessions",
         "/account/tokens",

@@ -36,6 +36,8 @@ public sealed class ClosedBoard(BoardSettingsReader settings, ChangeFeed feed, S
         "/api/v1/tokens",
         "/api/v1/logins",
         "/api/v1/passkeys",
+        // Its key says who reads.
+        "/calendar.ics",
         // Browsers and other programs request these without a session.
         "/error",
         "/offline",

@@ -15,6 +15,7 @@ public sealed class Registration(
     AccountReader accounts,
     ApiTokens tokens,
     AccountTokens accountTokens,
+    IEnumerable<IFurtherTokens> furtherTokens,
     Passwords passwords,
     Admission admission,
     BlockedIdentities blocked,
@@ -115,11 +116,15 @@ public sealed class Registration(
     )
     {
         var revoked = revokesTokens ? await accountTokens.OfAsync(account, int.MaxValue, cancel) : [];
+        List<Func<Guid, NewRow>> further = [];
+        foreach (var kind in revokesTokens ? furtherTokens : [])
+            further.AddRange(await kind.RevocationsAsync(account, cancel));
         return await writes.WriteAsync(
             new(next =>
                 [
                     .. more(next),
                     .. revoked.Select(token => new NewApiTokenGrant(next(), token.Id, "")),
+                    .. further.Select(revocation => revocation(next())),
                     new NewDecision(next(), account, DecisionProperty.SignedOut, "", account, reason),
                 ]
             )

@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using System.Text;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Api.Feeds;
@@ -28,25 +29,22 @@ internal static partial class CalendarFiles
 
     public static void Map(WebApplication app)
     {
-        app.MapGet("/events.ics", OfAllAsync).ExcludeFromDescription();
+        app.MapGet("/events.ics", (bool? mine, HttpContext context) => OfReaderAsync(context.User, mine == true, context))
+            .ExcludeFromDescription();
         app.MapGet("/p/{id:guid}/event.ics", OfOneAsync).ExcludeFromDescription();
     }
 
-    private static async Task<IResult> OfAllAsync(
-        bool? mine,
-        HttpContext context,
-        EventReader events,
-        BoardSettingsReader board,
-        TimeProvider time
-    )
+    /// <summary>The events that a reader can see.</summary>
+    /// <param name="reader">Null for an empty calendar.</param>
+    public static async Task<IResult> OfReaderAsync(ClaimsPrincipal? reader, bool onlyOwn, HttpContext context)
     {
-        var (found, _) = await events.PageAsync(
-            context.User,
-            new(time.GetUtcNow() - Kept, mine == true, MaxEvents) { Ahead = Ahead },
-            context.RequestAborted
-        );
+        var services = context.RequestServices;
+        var filter = new EventFilter(services.GetRequiredService<TimeProvider>().GetUtcNow() - Kept, onlyOwn, MaxEvents) { Ahead = Ahead };
+        var found = reader is null
+            ? []
+            : (await services.GetRequiredService<EventReader>().PageAsync(reader, filter, context.RequestAborted)).Items;
         var calendar = new Calendar();
-        calendar.AddProperty("X-WR-CALNAME", TextOf(board.Current.Title));
+        calendar.AddProperty("X-WR-CALNAME", TextOf(services.GetRequiredService<BoardSettingsReader>().Current.Title));
         return FileOf(calendar, found, context, "events.ics");
     }
 

@@ -24,6 +24,8 @@ internal sealed class EventsFeature : Feature
         services.AddSingleton(EventNotices.Reminder).AddSingleton(EventNotices.Changed).AddSingleton(EventNotices.Cancelled);
         services.AddSingleton(EventNotices.DateReminder).AddSingleton(EventNotices.DateCancelled).AddSingleton(EventNotices.DateRestored);
         EventHooks.Add(services);
+        PersonalCalendar.Add(services);
+        services.AddProjection<EventCommitments>().AddSingleton<ICommitments>(p => p.GetRequiredService<EventCommitments>());
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Events/_NewEvent.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Events/_EventLink.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Events/_EventFiles.cshtml") { Applies = HasEvent });
@@ -36,6 +38,7 @@ internal sealed class EventsFeature : Feature
     {
         EventEndpoints.Map(api);
         CalendarFiles.Map(app);
+        PersonalCalendar.Map(app);
     }
 
     private static bool HasEvent(object? model, ClaimsPrincipal user) =>
