@@ -4,6 +4,7 @@ using Connect.BoardWeb.Accounts.TwoFactor;
 using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Features.Events;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Tests.Histories.Model;
@@ -211,6 +212,22 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
             foreach (var side in _sides.Both)
                 Assert.Equal(expected, (await side.Board.Node.Service<ActReader>().HistoryAsync(Row(default), default))[^1].Row[column]);
         }
+    }
+
+    [Fact]
+    public async Task A_calendar_address_from_a_revoked_credential_is_taken_back()
+    {
+        var (person, stolen) = (await A.PersonAsync(), await A.TokenAsync(null));
+        await MeetAsync();
+        await A.CallAsync($"DELETE tokens/{stolen.Id}");
+        using (new Actor(person.Id, new(CredentialKind.Token, stolen.Id)) { Role = "member" }.Begin())
+            await B.Board.Node.Service<CalendarAddresses>().CreateAsync(person.Id, default);
+        Assert.Single(await B.Board.Node.Service<CalendarAddresses>().OfAsync(person.Id, default));
+
+        Assert.Empty(await MeetAsync());
+
+        foreach (var side in _sides.Both)
+            Assert.Empty(await side.Board.Node.Service<CalendarAddresses>().OfAsync(person.Id, default));
     }
 
     [Fact]

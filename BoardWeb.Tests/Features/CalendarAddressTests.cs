@@ -15,14 +15,15 @@ public sealed class CalendarAddressTests(AccessBoards boards) : IAsyncLifetime
     private readonly string _title = $"Launch {PageTests.Unique()}";
 
     private AccessBoard _board = null!;
-    private Person _ann = null!;
+    private Person _ann = null!,
+        _other = null!;
     private (Guid Topic, Guid Post) _event;
     private string _address = "";
 
     public async ValueTask InitializeAsync()
     {
         _board = await boards.OnAsync();
-        _ann = await _board.PersonAsync();
+        (_ann, _other) = (await _board.PersonAsync(), await _board.PersonAsync());
         _event = await _board.TopicAsync(await _board.ChannelAsync("people", [_ann.Name]), "Come", title: _title);
         await _board.CallAsync($"PUT posts/{_event.Post}/event", new { startsAt = DateTimeOffset.UtcNow.AddDays(9) });
         await _board.CallAsync("PATCH settings/entry", new { membersOnly = true });
@@ -46,7 +47,7 @@ public sealed class CalendarAddressTests(AccessBoards boards) : IAsyncLifetime
                 "revoked" => _ann.Browser.SendAsync("#revoke", ("confirmed", "true")),
                 "banned" => _board.RestrictAsync(_ann),
                 "closed" => _board.CallAsync($"POST accounts/{_ann.Id}/close", new { name = _ann.Name, posts = "anonymous" }),
-                "merged" => _board.CallAsync($"PUT accounts/{_ann.Id}/merge", new { into = (await _board.PersonAsync()).Name }),
+                "merged" => _board.CallAsync($"PUT accounts/{_ann.Id}/merge", new { into = _other.Name }),
                 _ => _board.Node.Service<Registration>().SignOutEverywhereAsync(_ann.Id, revokesTokens: true, default),
             }
         );
@@ -80,7 +81,7 @@ public sealed class CalendarAddressTests(AccessBoards boards) : IAsyncLifetime
         Assert.DoesNotContain(key, export);
 
         await _ann.Browser.SendAsync("#revoke");
-        await _ann.Browser.SendAsync("main form");
+        await _ann.Browser.SendAsync("main form", ("confirmed", "true"));
         Assert.Contains(_title, await ReadAsync(await SubscribeAsync()));
         Assert.DoesNotContain("VEVENT", await ReadAsync(_address));
         Assert.DoesNotContain("VEVENT", await ReadAsync("/calendar.ics?key=%00"));

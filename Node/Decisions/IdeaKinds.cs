@@ -5,6 +5,9 @@ public static class IdeaKinds
 {
     public const int Step = 22;
 
+    /// <summary>Voters are told of a status from this step on. Earlier releases would name them in the export of who set it.</summary>
+    public const int VotersStep = 25;
+
     /// <summary>Topic: one of <see cref="Statuses"/>; empty for <see cref="Open"/>.</summary>
     public const string Status = "idea-status";
 

@@ -183,7 +183,15 @@ public static partial class CoreTables
         ],
         Owner = "author_id",
         Place = Place.Subject("topic_id"),
-        Export = new("mention") { OmitsErased = true },
+        Export = new("mention")
+        {
+            OmitsErased = true,
+            // Somebody who sets the status of an idea must not learn who has voted for it.
+            WhereOwn = """
+                NOT (x.kind = 'decision' AND EXISTS (SELECT 1 FROM decision g WHERE g.id = x.text_id AND g.property = 'idea-status')
+                  AND NOT EXISTS (SELECT 1 FROM topic t WHERE t.id = x.topic_id AND t.author_id = x.account_id))
+                """,
+        },
         Erasure =
         [
             new(Erasure.Post, "post_id"),

@@ -26,7 +26,7 @@ public sealed partial class CallbackTests
             }
         );
         var (topic, post) = (made.GetProperty("id").GetGuid(), made.GetProperty("postId").GetGuid());
-        var mail = await stage.ReceivedAsync(ann, "Launch");
+        var mail = await stage.ReceivedAsync(ann, "Please come");
         using var guest = A.Client();
         string[] feeds = ["/feed", "/c/general/feed", $"/t/{topic}/feed"];
         var page = new AngleSharp.Html.Parser.HtmlParser().ParseDocument(await guest.GetStringAsync($"/t/{topic}"));
@@ -133,6 +133,8 @@ public sealed partial class CallbackTests
 
         Assert.EndsWith("Lights", (await stage.ReceivedAsync(voter, "to “Done”")).Subject);
         Assert.Equal(2, stage.Sink.To(voter.Address).Count);
+        using var own = A.Client(worker.Token);
+        Assert.DoesNotContain($"{voter.Account.Id}", await own.GetStringAsync("/api/v1/account/export"));
         Assert.Equal((0, "normal"), await StateAsync(left, lights));
         Assert.Equal((0, "mute"), await StateAsync(muted, lights));
 

@@ -64,7 +64,7 @@ public sealed partial class ListInvitingTests(AccessBoards boards) : IAsyncLifet
         var letter = Assert.Single(_board.Mails.To(_ann));
         Assert.Contains("Dear all,\nthe boats go in on <b>Saturday</b>.", letter.TextBody!.ReplaceLineEndings("\n"));
         Assert.Contains("<strong>boats</strong> go in on &lt;b&gt;", letter.HtmlBody);
-        var shown = Link().Match((await RowAsync(_ben)).TextContent).Value;
+        var shown = Link().Match((await RowAsync(_ben)).QuerySelector(".secret")!.TextContent).Value;
 
         Assert.True(await JoinAsync(_ann, MailedLink(_ann), _ann.ToUpperInvariant()));
         Assert.False(await JoinAsync(_ben, shown, _ben));

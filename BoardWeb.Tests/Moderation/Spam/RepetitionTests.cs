@@ -150,7 +150,7 @@ public sealed class RepetitionTests(ITestOutputHelper output)
         const string Begun = "Buffet for the summer party: Lena brings potato salad, Marek brings grilled sausages";
         var list = Begun.Replace(", ", separator, StringComparison.Ordinal).Replace(": ", ":" + separator, StringComparison.Ordinal);
         Assert.False(_board.Holds(list, topic: "buffet"));
-        for (var i = 0; i < 15; i++)
+        for (var i = 0; i < (copiesLatest ? 20 : 10); i++)
         {
             var longer = $"{list}{separator}{_ads.Noise(1)} brings {_ads.Noise(2)}";
             Assert.False(_board.Holds(form.Replace("NOISE", _ads.Noise(2)).Replace("LIST", longer), topic: "buffet"), $"Copy {i} is held.");
@@ -160,6 +160,16 @@ public sealed class RepetitionTests(ITestOutputHelper output)
         Assert.True(_board.Holds($"{list}{separator}Ann brings https://shop.example/", topic: "buffet"));
         Assert.True(_board.Holds($"{list}{separator}Ann brings sales@shop.example", topic: "buffet"));
         Assert.True(_board.Holds($"{list}{separator}Ann brings lemonade", topic: "elsewhere"));
+    }
+
+    [Fact]
+    public void An_advertisement_does_not_pass_without_end_as_a_list()
+    {
+        var text = "Cheap replica watches, free shipping worldwide, visit DealKing";
+        Assert.False(_board.Holds(text, topic: "noise"));
+        Assert.InRange(Enumerable.Range(0, 200).Count(_ => !_board.Holds($"{text} {_ads.Noise(1)}", topic: "noise")), 0, 4);
+        var board = new Replay();
+        Assert.InRange(Enumerable.Range(0, 60).Count(_ => !board.Holds(text += $", {_ads.Noise(1)}", topic: "longer")), 1, 41);
     }
 
     [Fact]

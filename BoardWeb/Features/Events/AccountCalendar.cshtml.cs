@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Accounts;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
@@ -8,6 +9,7 @@ namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>Creates, shows and revokes the personal address of the calendar.</summary>
 [Authorize]
+[RequiresRecentSignIn]
 public sealed class AccountCalendarModel(CalendarAddresses addresses, NodeSettings settings) : BoardPage
 {
     public const string Here = "/account/calendar";

@@ -96,7 +96,8 @@ public sealed class IdeaWriter(
         await feed.CurrentAsync(cancel);
         // Notifications of decisions are also shown for topics that are hidden from their recipient.
         var isShown = !(topic.IsHidden || topic.IsHeld || topic.IsEmpty);
-        var followers = isShown && status is not null ? await commitments.FollowersAsync(topic.Id, cancel) : [];
+        var tellsVoters = isShown && status is not null && writes.AllHave(IdeaKinds.VotersStep);
+        var followers = tellsVoters ? await commitments.FollowersAsync(topic.Id, cancel) : [];
         // Finishing a request again takes it off the list to which a later post has brought it back.
         Change[] again =
             topic.State[IdeaKinds.Status] is { } last && last.Value == status && Idea.IsFinished(last.Value) && topic.LastPost > last.Id

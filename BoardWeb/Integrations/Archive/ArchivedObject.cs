@@ -40,13 +40,15 @@ internal static class ArchivedObject
     /// <exception cref="FormatException">A field is missing or invalid. The message is shown to the user.</exception>
     public static ImportedRow Read(Table table, Guid id, JsonElement item)
     {
-        object?[] values = [.. table.Columns.Select(column => column.Field is null ? "" : Read(column, item))];
+        object?[] values = [.. table.Columns.Select(column => column.Field is null ? Absent(column) : Read(column, item))];
         // Many authors of emails have the same name, and so do all closed accounts. A unique key shows them without a suffix.
         if (table == CoreTables.Account && values[0] is string name)
             values = [name, HasOwnKey(id, name) ? $"{NameQueries.Unkeyed}{id:N}" : AccountName.KeyOf(name)];
         var row = new ImportedRow(id, table, values);
         return table == CoreTables.File && FileFault(row) is { } fault ? throw new FormatException(fault) : row;
     }
+
+    private static string? Absent(Column column) => column.IsNullable ? null : "";
 
     private static bool HasOwnKey(Guid account, string name) =>
         name == "~" || (NamedId.HasNoTime(account) && (AccountName.Fault(name) is not null || name.Any(AccountName.IsApostrophe)));

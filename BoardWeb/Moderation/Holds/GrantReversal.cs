@@ -24,7 +24,7 @@ public sealed class GrantReversal(
 )
 {
     /// <summary>People simply repeat these. And administrators must not learn who is in a conversation.</summary>
-    public static bool IsFinal(Act grant) => grant.Kind is "begun_session" or "participant" or CredentialKinds.Reset;
+    public static bool IsFinal(Act grant) => grant.Kind is "begun_session" or "calendar_address" or "participant" or CredentialKinds.Reset;
 
     /// <summary>Null if the row allows no more than before. Empty if another one has replaced it.</summary>
     /// <param name="held">The rows that are held together with it.</param>
@@ -119,7 +119,7 @@ public sealed class GrantReversal(
         return row.Table.Name switch
         {
             "participant" or "group_member" => Off("present"),
-            "passkey" => Off("usable"),
+            "passkey" or "calendar_address" => Off("usable"),
             "external_login" => Off("linked"),
             "login_key" when row["password_hash"] is not "" => before ?? row.With("password_hash", ""),
             "second_factor" => before ?? row.With("secret", "").With("recovery_hashes", ""),

@@ -101,7 +101,11 @@ public static class HoldRule
     /// <summary>A credential for one's own account needs no role, and has no more rights than the account.</summary>
     private static bool IsPersonal(Act grant) =>
         grant.Subject == grant.Account
-        && (IsWayIn(grant) || grant.Kind == "begun_session" || (grant.Kind == "api_token" && !grant.Row.Is("unlimited")));
+        && (
+            IsWayIn(grant)
+            || grant.Kind is "begun_session" or "calendar_address"
+            || (grant.Kind == "api_token" && !grant.Row.Is("unlimited"))
+        );
 
     /// <summary>The rank of a role that is sure to be enough for the grant.</summary>
     private static int Need(Act grant)

@@ -80,10 +80,7 @@ public sealed class Repetition
         var spread = sample.Print.Named.Without(sample.Print.Whole.Leads).Where(contact => IsSpread(contact, recent));
         _print = Unvouched((_isWhole ? sample.Print.Whole : WithOwnCitedLeads(sample, recent)).With(spread), recent);
         if (GrowingList.EarlierVersionOf(sample, recent) is { } list)
-        {
             _print = _print.Without(list);
-            ContinuesList = true;
-        }
         var isInClass = sample.Network != 0 && recent.Where(IsNeighbour).DistinctBy(other => other.Author).Count() < MaxClass;
         _topics = new(() => recent.Where(post => post.Trust != Trust.Gone).ToLookup(post => post.Topic));
         _published = recent.Where(post => post.Author == sample.Author && post.Trust == Trust.Newcomer).ToLookup(post => post.Topic);
@@ -111,9 +108,6 @@ public sealed class Repetition
 
     /// <summary>The posts of newcomers that it repeats.</summary>
     public List<(Sample Other, bool IsAlike, bool IsCopy, bool HasLead)> Matches { get; } = [];
-
-    /// <summary>It is a <see cref="GrowingList"/>, so only what it adds was compared.</summary>
-    public bool ContinuesList { get; }
 
     /// <summary>Two people can say the same by chance, but hardly with the same link, or again and again.</summary>
     public bool IsSuspect =>

@@ -58,11 +58,7 @@ public sealed class SpamReview(
         var addsLead = sample.Print.Whole.Leads.Without(old.Print.Whole.Leads).Count > 0;
         // Only what is new counts in a shared post, and in one that others have copied.
         var earlier = new Repetition(old, known);
-        if (
-            earlier.Matches.Exists(match => match.IsCopy && match.Other.Author != sample.Author)
-            || earlier.IsSuspect
-            || earlier.ContinuesList
-        )
+        if (earlier.Matches.Exists(match => match.IsCopy && match.Other.Author != sample.Author) || earlier.IsSuspect)
             sample = sample with { Print = sample.Print.Whole.Without(old.Print.Whole) };
         if (Compare(sample, known) is not null)
             return Refusal.OfBody(T["Spam.EditRepeats"]);

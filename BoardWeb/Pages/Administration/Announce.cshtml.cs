@@ -90,7 +90,7 @@ public sealed class AnnounceModel(
             return Refused(Refusal.Conflict(T["Announce.Nobody"]));
         // The question sends the form again, but without its files.
         if (Chosen is [_, ..])
-            return Page();
+            return Refused(Refusal.Conflict(T["Announce.SendAgain"]));
         if (!IsConfirmed)
             return Ask(new(T["Announce.Ask"], T.Count("Announce.AskEffect", count, text.Subject), T["Announce.Send"]));
         var files = Attachments.Select(file => file.Id).ToArray();
