@@ -162,6 +162,12 @@ public sealed partial class BrowserTests
             ("1. a\n2. ‹b\n3. c›", "2. b\n3. c"),
             ("```sh\n‹a\n  b›\n```", "```sh\na\n  b\n```"),
             ("a|‹b\n-|-\nc|d›", "|  | b |\n| --- | --- |\n| c | d |"),
+            ("‹a\n\n- ›b", "a"),
+            ("‹a\n\n1. [x] ›b", "a"),
+            ("‹a\n\n> ›b", "a"),
+            ("‹a\n\n## ›b", "a"),
+            ("‹a\n\n›b|c\n-|-", "a"),
+            ("1. a‹\n2. b\n3. ›c", "2. b"),
         ];
         foreach (var (post, quote) in selections)
             Assert.Equal(quote, await page.EvaluateAsync<string>("html => documents.quoted(html)", MarkdownText.ToHtml(post)));

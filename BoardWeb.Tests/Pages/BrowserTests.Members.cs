@@ -78,6 +78,7 @@ public sealed partial class BrowserTests
         await SignUpAsync(page, "Ann");
         var (account, topic) = ((await page.Locator(".me").GetAttributeAsync("href"))![3..], await ring.TopicAsync());
         await VisitAsync(page, $"/p/{(await Reader.AdminAsync(ring, $"GET topics/{topic}/posts"))["items"]![0]!["id"]}");
+        await page.Locator("#actions > summary").ClickAsync();
         await Reader.AdminAsync(ring, $"PUT accounts/{account}/ban", new { until = DateTime.UtcNow.Date.AddDays(3), reason = "<b>Spam" });
         var local = new Regex("banned until .*, 09:00: <b>Spam");
         await page.Locator("#react button").First.ClickAsync();

@@ -29,7 +29,8 @@ export * as markdown from './markdown/index.js';
  * @property {string} suggestions The word that announces them.
  * @property {string} uploadFailed
  * @property {(job: Promise<boolean>) => void} track The form waits for the job, and is not sent if its result is false.
- * @property {(address: string) => Promise<Response>} request
+ * @property {() => Promise<void>} discard Empties the form, and removes its draft.
+ * @property {(address: string, options?: RequestInit) => Promise<Response>} request
  * @property {(form: HTMLFormElement, what: string, fields: Record<string, string>, options: object) => Promise<Response>} send
  * @property {(text: HTMLTextAreaElement | HTMLInputElement, value: string, from?: number, to?: number) => void} insert
  */

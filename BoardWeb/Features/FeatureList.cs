@@ -12,6 +12,7 @@ internal static class FeatureList
         new Answers.AnswersFeature(),
         new Ideas.IdeasFeature(),
         new SharedPosts.SharedPostsFeature(),
+        new Tasks.TasksFeature(),
         new Reactions.ReactionsFeature(),
         new Drafts.DraftsFeature(),
         new StaffNotes.StaffNotesFeature(),

@@ -71,6 +71,14 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
             : await spam.WhyNotEditAsync(user, place, before, body, cancel);
     }
 
+    /// <summary>As <see cref="ReviewEditAsync"/>, for an edit that only ticks tasks. It adds no words, but shows the user's name.</summary>
+    public async Task<Refusal?> ReviewTickAsync(ClaimsPrincipal user, string body, CancellationToken cancel)
+    {
+        if (user.May(Right.SkipReview))
+            return null;
+        return await members.IsHeldAsync(user, cancel) ? Refusal.OfBody(T["EditOfNewMember"]) : quota.Add(user, body);
+    }
+
     /// <summary>Why the user cannot show a text that is no part of a post; null if they can. It cannot be held for review, so every listed
     /// word refuses it.</summary>
     /// <param name="place">With the default, only the word list applies.</param>

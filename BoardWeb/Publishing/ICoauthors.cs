@@ -16,6 +16,10 @@ public interface ICoauthors
     /// <summary>Counts an edit by one of them, which notifies like a post. Null if it is within their limit.</summary>
     Task<Refusal?> CountAsync(ClaimsPrincipal user, CancellationToken cancel);
 
+    /// <summary>Runs any edit of this post while no other one runs.</summary>
+    /// <param name="edit">It gets true if it must be written <see cref="Write.Everywhere"/>, because other nodes wait for it.</param>
+    Task<PostingResult> InTurnAsync(PostView post, Func<bool, Task<PostingResult>> edit, CancellationToken cancel);
+
     /// <summary>Further rows for any edit of this post. The result gets the id of the edit.</summary>
     ValueTask<Func<Guid, IEnumerable<NewRow>>> PlanEditAsync(PostView post, CancellationToken cancel);
 }

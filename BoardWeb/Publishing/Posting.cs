@@ -285,28 +285,19 @@ public sealed class Posting(
     {
         if (Check(user, body, ("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;
-        if (await posts.FindToWriteAsync(id, user, cancel) is not { } post)
-            return new Refusal(StatusCodes.Status404NotFound, T["PostNotFound"]);
-        var asCoauthor = AuthorOf(user) != post.AuthorId && await coauthors.IncludeAsync(user, post, cancel);
-        if (!asCoauthor && (PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, cancel)) is { } why)
-            return new Refusal(StatusCodes.Status403Forbidden, why);
-        body = await files.WithoutNewReadersAsync(body!, user, cancel);
-        if (asCoauthor && !user.May(Right.EditText, post))
-            body = await coauthors.WithoutNewReadersAsync(body, user, post, cancel);
-        // Browsers send other line endings than they were given.
-        if (body!.ReplaceLineEndings() == post.Body.ReplaceLineEndings())
-            return new Posted(post.Id, post.Topic, post.Version, await writes.WriteAsync(Write.Nothing));
-        if (version is { } read && read != post.Version)
-            return new Refusal(StatusCodes.Status409Conflict, T["PostChanged"]);
-        if (asCoauthor && await coauthors.CountAsync(user, cancel) is { } tooMany)
-            return tooMany;
-        if (await review.ReviewEditAsync(user, post.Body, body, cancel, new(post.Topic)) is { } refusal)
-            return refusal;
-        if (await review.ReasonFaultAsync(user, reason, new(post.Topic), cancel) is { } fault)
-            return Refusal.Invalid("reason", fault);
-        var mark = await MarkAsync(user, post, body, asCoauthor, cancel);
-        return await SaveEditAsync(post, await PlanEditAsync(post, AuthorOf(user), body, reason ?? "", cancel, mark));
+        return await EditInTurnAsync(user, id, new(_ => Task.FromResult(body), reason, version), cancel);
     }
+
+    /// <summary>As <see cref="EditAsync"/>, for a text that is made from the current one. No other edit comes between the two.</summary>
+    /// <param name="textOf">It gets a post that the user can edit. With null, the answer is 409.</param>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
+    public Task<PostingResult> ChangeAsync(
+        ClaimsPrincipal user,
+        Guid id,
+        string? reason,
+        Func<PostView, Task<string?>> textOf,
+        CancellationToken cancel
+    ) => EditInTurnAsync(user, id, new(textOf, reason, null), cancel);
 
     /// <summary>The text as it will look, as HTML. Null if it is too long: then it cannot be posted either.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
@@ -444,6 +435,54 @@ public sealed class Posting(
         return earlier is { } e && (e.Topic != topic || e.Body != body) ? KeyUsed() : new Posted(existing, topic, existing, result);
     }
 
+    private async Task<PostingResult> EditInTurnAsync(ClaimsPrincipal user, Guid id, WantedEdit edit, CancellationToken cancel) =>
+        await posts.FindToWriteAsync(id, user, cancel) is { } post
+            ? await coauthors.InTurnAsync(post, everywhere => SaveEditAsync(user, post.Id, edit, everywhere, cancel), cancel)
+            : Refusal.NotFound(T["PostNotFound"]);
+
+    /// <param name="everywhere">As <see cref="Write.Everywhere"/>.</param>
+    private async Task<PostingResult> SaveEditAsync(
+        ClaimsPrincipal user,
+        Guid id,
+        WantedEdit edit,
+        bool everywhere,
+        CancellationToken cancel
+    )
+    {
+        if (await posts.FindToWriteAsync(id, user, cancel) is not { } post)
+            return Refusal.NotFound(T["PostNotFound"]);
+        var asCoauthor = AuthorOf(user) != post.AuthorId && await coauthors.IncludeAsync(user, post, cancel);
+        if (!asCoauthor && (PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, cancel)) is { } why)
+            return Refusal.Forbidden(why);
+        if (await edit.TextOf(post) is not { } body)
+            return Refusal.Conflict(T["PostChanged"]);
+        if (Check(user, body, ("reason", PostRules.Reason(edit.Reason))) is { } invalid)
+            return invalid;
+        body = await files.WithoutNewReadersAsync(body, user, cancel);
+        if (asCoauthor && !user.May(Right.EditText, post))
+            body = await coauthors.WithoutNewReadersAsync(body, user, post, cancel);
+        // Browsers send other line endings than they were given.
+        if (body.ReplaceLineEndings() == post.Body.ReplaceLineEndings())
+            return new Posted(post.Id, post.Topic, post.Version, await writes.WriteAsync(Write.Nothing));
+        if (edit.Version is { } read && read != post.Version)
+            return Refusal.Conflict(T["PostChanged"]);
+        var isTick = TaskLines.AreAllThatDiffers(post.Body, body);
+        if (asCoauthor && !isTick && await coauthors.CountAsync(user, cancel) is { } tooMany)
+            return tooMany;
+        var refusal = isTick
+            ? await review.ReviewTickAsync(user, body, cancel)
+            : await review.ReviewEditAsync(user, post.Body, body, cancel, new(post.Topic));
+        if (refusal is not null)
+            return refusal;
+        if (await review.ReasonFaultAsync(user, edit.Reason, new(post.Topic), cancel) is { } fault)
+            return Refusal.Invalid("reason", fault);
+        // A moderator's tick is no moderation either.
+        var mark = await MarkAsync(user, post, body, asCoauthor || (isTick && AuthorOf(user) != post.AuthorId), cancel);
+        var rows = await PlanEditAsync(post, AuthorOf(user), body, edit.Reason ?? "", cancel, mark);
+        var result = await writes.WriteAsync(new(rows) { After = post.State.Newest, Everywhere = everywhere });
+        return new Posted(post.Id, post.Topic, result.Ids[0], result);
+    }
+
     /// <summary>The <see cref="CoauthorMark"/> of an edit, or null. A moderator also moderates their own post once others have written in
     /// it.</summary>
     private async Task<byte?> MarkAsync(ClaimsPrincipal user, PostView post, string body, bool asCoauthor, CancellationToken cancel)
@@ -457,13 +496,7 @@ public sealed class Posting(
         return hasCoauthors ? CoauthorMark.TakesOut : null;
     }
 
-    private async Task<PostingResult> SaveEditAsync(PostView post, Func<Func<Guid>, IReadOnlyList<NewRow>> rows)
-    {
-        var result = await writes.WriteAsync(new(rows) { After = post.State.Newest });
-        return new Posted(post.Id, post.Topic, result.Ids[0], result);
-    }
-
-    /// <summary>The rows of an edit. The caller checks the user and the text, and saves them.</summary>
+    /// <summary>The rows of an edit. The caller checks the user and the text, and saves them. Nobody is told of a tick.</summary>
     /// <param name="mark">A <see cref="CoauthorMark"/>; null for none.</param>
     internal async Task<Func<Func<Guid>, IReadOnlyList<NewRow>>> PlanEditAsync(
         PostView post,
@@ -474,25 +507,33 @@ public sealed class Posting(
         byte? mark = null
     )
     {
-        var to = await recipientFinder.OfEditAsync(author, body, cancel);
+        var isTick = TaskLines.AreAllThatDiffers(post.Body, body);
+        var to = isTick ? null : await recipientFinder.OfEditAsync(author, body, cancel);
         var further = await coauthors.PlanEditAsync(post, cancel);
         var moderatesOwn = author == post.AuthorId && mark is CoauthorMark.TakesOut;
         return next =>
         {
             Func<Guid> marked = mark is { } value ? () => IdMarks.With(next(), value) : next;
             var edit = marked();
+            var logged = PostPermissions.Logged(marked, post, author, RevisionKind.Edit, mark is CoauthorMark.Contributes ? "" : reason);
             return
             [
                 new NewPostRevision(edit, post.Id, author, RevisionKind.Edit, reason, body),
                 .. further(edit),
-                .. PostPermissions.Logged(marked, post, author, RevisionKind.Edit, mark is CoauthorMark.Contributes ? "" : reason),
+                .. logged.Where(row => !isTick || row is not NewMention),
                 .. Files(next, body, post.Topic, author),
-                .. to.Rows(next, edit, post.Id, post.Topic),
+                .. to?.Rows(next, edit, post.Id, post.Topic) ?? SameMentions(next, edit, post, author),
                 .. NewRestriction.Of(writes, next, author == post.AuthorId ? null : NewRestriction.Versions),
                 .. NewRestriction.Of(writes, next, moderatesOwn ? NewRestriction.OwnEdits : null),
             ];
         };
     }
+
+    /// <summary>A name that has found its account only since the last edit would notify it.</summary>
+    private static IEnumerable<NewRow> SameMentions(Func<Guid> next, Guid edit, PostView post, Guid author) =>
+        post.Names.People.Items.Select(named =>
+            new NewMention(next(), edit, post.Id, post.Topic, named.Account, author, NotificationKind.Mention, named.Key ?? "")
+        );
 
     /// <summary>The key of a request, separate for each author.</summary>
     /// <param name="kind">Bytes that are not UTF-8, so that no key of another kind of request gives the same result.</param>
@@ -532,6 +573,8 @@ public sealed class Posting(
         if (heldFor == ForStaff)
             yield return new NewRestriction(next(), NewRestriction.StaffNotes);
     }
+
+    private sealed record WantedEdit(Func<PostView, Task<string?>> TextOf, string? Reason, Guid? Version);
 }
 
 file sealed record NewTopic(Guid Id, Guid Channel, Guid Author, string Title, byte[]? RequestKey)

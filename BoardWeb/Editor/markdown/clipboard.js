@@ -5,6 +5,7 @@ import { Transform } from 'prosemirror-transform';
 import { addressOf } from './addresses.js';
 import { parse } from './document.js';
 import { reduceHtml } from './foreign-html.js';
+import { isLetter, markdownOfProse } from './prose.js';
 import { schema } from './schema.js';
 import { writeBlocks } from './write.js';
 
@@ -57,6 +58,7 @@ function read(html, plain, isInLine) {
   // Browsers copy an address as a link with the title of its page.
   if (!html || /^https?:\S+$/.test(plain.trim())) return {};
   const { body, isCode, isFormatted } = reduceHtml(html);
+  if (isLetter(plain) && (isCode || body.querySelector('pre')?.textContent?.trim() === body.textContent?.trim())) return {};
   if (plain && (isCode || !isFormatted)) return { isCode };
   const doc = documentOf(body);
   let only = doc;
@@ -72,7 +74,7 @@ function read(html, plain, isInLine) {
  * @param {boolean} isProse It comes from a document, where a tab indents a paragraph.
  */
 function readPlain(text, isProse) {
-  const doc = parse(isProse && !text.includes('```') ? text.replace(/^\t+/gm, '') : text, '');
+  const doc = parse(markdownOfProse(isProse && !text.includes('```') ? text.replace(/^\t+/gm, '') : text), '');
   /** @param {Node} node */
   const isFormatted = node => node.marks.length > 0 || node.type === nodes.image;
   if (!text.includes('\\') || doc.children.some(block => block.type !== nodes.paragraph || block.children.some(isFormatted))) return doc;
@@ -136,14 +138,16 @@ function isInCode(before) {
 /**
  * The Markdown of a clipboard.
  * @param {string} html The rich version.
- * @param {string} plain The plain version. It is the result if there is no formatting, and for code from editors and terminals.
+ * @param {string} plain The plain version. It counts if there is no formatting, and for code from editors and terminals.
  * @param {string} before The text before the place where it is pasted.
  * @param {string} after The text after that place.
  * @param {{ src: string, alt: string }[]} pictures Gets those that were left out.
  */
 export function markdownOf(html, plain, before, after, pictures = []) {
-  const { doc } = isInCode(before) ? {} : read(html, plain, /[^\n]$/.test(before));
-  if (!doc) return plain;
+  const { doc, isCode } = isInCode(before) ? { doc: undefined, isCode: true } : read(html, plain, /[^\n]$/.test(before));
+  // Indented lines directly below others can continue a list.
+  const isFragment = !plain.includes('\n') || (/^\s/.test(plain) && /\S *\n? *$/.test(before));
+  if (!doc) return isCode || isFragment ? plain : markdownOfProse(plain);
   const change = new Transform(doc);
   pictures.push(...removeMissingPictures(change));
   const markdown = writeBlocks(change.doc.children).join('\n\n');
@@ -151,6 +155,24 @@ export function markdownOf(html, plain, before, after, pictures = []) {
   if (doc.children.every(block => block.type === nodes.paragraph))
     return (/^ /.test(plain) ? ' ' : '') + markdown + (/ $/.test(plain) ? ' ' : '');
   return (before && '\n\n'.slice(/\n*$/.exec(before.slice(-2))?.[0].length)) + markdown + '\n\n'.slice(/^\n*/.exec(after)?.[0].length);
+}
+
+/**
+ * Removes the blocks that a selection only touches. A triple click ends at the beginning of the next block.
+ * @param {Element} parent
+ * @param {'firstChild' | 'lastChild'} side
+ */
+function removeEmptyEdge(parent, side) {
+  const blocks = 'p, div, ul, ol, li, blockquote, pre, h3, h4, h5, h6, details, summary, table, thead, tbody, tr';
+  /** @param {ChildNode} node */
+  const isEmpty = node => !node.textContent?.trim()
+    && (!(node instanceof Element) || (node.matches(blocks) && !node.querySelector('img, hr, video, audio')));
+  for (let edge = parent[side]; edge && isEmpty(edge); edge = parent[side]) {
+    if (side === 'firstChild' && edge instanceof Element && parent instanceof HTMLOListElement) parent.start++;
+    edge.remove();
+  }
+  const edge = parent[side];
+  if (edge instanceof Element && edge.matches(blocks) && !edge.matches('pre, tr')) removeEmptyEdge(edge, side);
 }
 
 /**
@@ -180,6 +202,8 @@ export function markdownOfRange(range) {
   }
   const skipped = begun.some(each => each.matches('tr')) ? begun.find(each => each instanceof HTMLTableCellElement)?.cellIndex : 0;
   for (let x = 0; x < (skipped ?? 0); x++) holder.querySelector('tr')?.insertCell(0);
+  removeEmptyEdge(holder, 'firstChild');
+  removeEmptyEdge(holder, 'lastChild');
   for (const text of holder.querySelectorAll('.as-typed')) text.setAttribute('data-style', 'white-space: pre');
   for (const heading of holder.querySelectorAll('h3, h4, h5, h6')) heading.setAttribute('data-level', `${Number(heading.tagName[1]) - 2}`);
   // As in the clipboard, addresses are absolute.

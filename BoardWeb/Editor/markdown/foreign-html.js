@@ -18,6 +18,9 @@ const maxSpan = 50;
  */
 export function reduceHtml(html) {
   const body = parse(html);
+  // The tasks of this board are buttons for those who can tick them. Their names are no part of the text.
+  for (const box of body.querySelectorAll('button.tick')) box.closest('li')?.setAttribute('data-checked', `${box.ariaChecked}`);
+  for (const each of body.querySelectorAll('.task .ticker, .tick-fault')) each.remove();
   for (const each of body.querySelectorAll('*'))
     if (each.matches(invisible) || styleOf(each, 'display') === 'none') each.remove();
   reduceForms(body);

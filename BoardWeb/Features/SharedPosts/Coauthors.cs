@@ -22,7 +22,8 @@ internal sealed class Coauthors(
     FileReader files,
     NewMembers members,
     BoardDatabase database,
-    WriteBatcher writes
+    WriteBatcher writes,
+    EditTurns turns
 ) : ICoauthors
 {
     public async ValueTask<bool> IncludeAsync(ClaimsPrincipal user, PostView post, CancellationToken cancel) =>
@@ -50,6 +51,9 @@ internal sealed class Coauthors(
     }
 
     public Task<Refusal?> CountAsync(ClaimsPrincipal user, CancellationToken cancel) => members.CountAsync(user, "body", cancel);
+
+    public async Task<PostingResult> InTurnAsync(PostView post, Func<bool, Task<PostingResult>> edit, CancellationToken cancel) =>
+        await turns.RunAsync(post.Id, SharingDirectory.Shares(await sharing.DecisionOnAsync(post, cancel)), edit, cancel);
 
     /// <summary>Also after the sharing has ended, because the other side of a partition may not know that.</summary>
     public async ValueTask<Func<Guid, IEnumerable<NewRow>>> PlanEditAsync(PostView post, CancellationToken cancel)

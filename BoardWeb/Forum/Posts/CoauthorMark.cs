@@ -20,10 +20,10 @@ public static class CoauthorMark
 
     public static bool IsContribution(Guid edit) => IdMarks.Of(edit) is Contributes;
 
-    /// <summary>True if something was only inserted at one place. The earlier text then reveals nothing.</summary>
+    /// <summary>True if something was only inserted at one place, or ticked. The earlier text then reveals nothing.</summary>
     public static bool OnlyAdds(string? before, string? after)
     {
-        var (old, text) = ((before ?? "").ReplaceLineEndings(), (after ?? "").ReplaceLineEndings());
+        var (old, text) = (TaskLines.Unticked(before ?? "").ReplaceLineEndings(), TaskLines.Unticked(after ?? "").ReplaceLineEndings());
         return text.Length >= old.Length && text.AsSpan().EndsWith(old.AsSpan(old.AsSpan().CommonPrefixLength(text)));
     }
 }

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 
 namespace Connect.BoardWeb.Forum.Posts;
@@ -35,27 +36,35 @@ public sealed class PostHistory(PostReader posts, DecisionReader decisions, Read
     /// that the user can see the post.</summary>
     public async Task<List<PostChange>> ChangesAsync(PostView post, ClaimsPrincipal user, CancellationToken cancel)
     {
-        var (viewer, text) = (Viewer.Of(user), (await posts.OriginalAsync(post.Id, cancel))?.Body ?? "");
-        // A moved post can begin with the text of a coauthor.
-        var writer = post.State is { IsOwnText: false, Editor: { } editor } && editor.Body == text ? editor.By : post.Author;
-        List<Revision> changes =
-        [
-            new(post.Id, post.Id, RevisionKind.Edit, post.State.IsOwnText ? post.AuthorId : Guid.Empty, writer, text, ""),
-            .. await posts.HistoryAsync(post.Id, cancel),
-        ];
-        var hidden = await decisions.HistoryAsync(post.Id, DecisionProperty.Version, cancel);
-        var past = await access.PastAsync(post.Topic, viewer, cancel);
-        // The latest edit can be older than all changes that were read, or be that of a copy. No other text must count as the current one.
-        if (post.State.Edit is { } edit && changes.FindLast(change => change.Kind == RevisionKind.Edit)!.Id != edit.Id)
-        {
-            changes.RemoveAll(change => change.Id == edit.Id);
-            changes.Insert(changes.FindLastIndex(change => change.Kind == RevisionKind.Edit) + 1, edit);
-        }
-        var seen = VersionAccess.Filter(post, changes, new(hidden, post.AuthorId), past, viewer);
+        var viewer = Viewer.Of(user);
+        var (_, seen, _) = await ReadAsync(post, viewer, cancel);
         return await access.WasDeletedUnseenAsync(post, viewer, cancel) ? seen.ConvertAll(WithoutText) : seen;
 
         static PostChange WithoutText(PostChange change) =>
             new(change.Revision with { Body = null, Reason = "" }, change.Revision.Kind == RevisionKind.Edit, null);
+    }
+
+    /// <summary>Joins the user's edit of an earlier version with the current text. The result has no words but those of these two. The
+    /// caller must check that the user can edit the post.</summary>
+    /// <param name="version">The <see cref="PostView.Version"/> with which the user began.</param>
+    public async Task<MergedText> MergeAsync(PostView post, ClaimsPrincipal user, Guid version, string text, CancellationToken cancel)
+    {
+        var viewer = Viewer.Of(user);
+        var (changes, seen, past) = await ReadAsync(post, viewer, cancel);
+        var at = changes.FindIndex(change => change.Id == version);
+        var start = at < 0 ? -1 : changes.FindLastIndex(at, change => change.Kind == RevisionKind.Edit);
+        // Edits can be among the changes that were not read, and an erased version has no text.
+        if (start < 0 || (start == 0 && at > 0 && changes.Count > PostReader.MaxHistory) || changes[start].Body is not [_, ..] original)
+            return TextMerge.WithoutOriginal(post.Body, text);
+        // A merge shows whether a line was in that version. So a hidden one counts only for those who could read it before.
+        var couldRead =
+            seen[start].Revision.Body is not null
+            || (
+                changes.Skip(start + 1).FirstOrDefault(change => change.Kind == RevisionKind.Edit) is { Id: var end }
+                && past.WasOpen(end, end)
+                && RowOrder.IsAfter(end, viewer.Account ?? Guid.AllBitsSet)
+            );
+        return couldRead ? TextMerge.Of(original, post.Body, text, seen[start].IsHidden) : TextMerge.WithoutOriginal(post.Body, text);
     }
 
     /// <summary>As <see cref="ChangesAsync"/>, latest first. Each text is compared with the one before it that the user can see.</summary>
@@ -80,6 +89,32 @@ public sealed class PostHistory(PostReader posts, DecisionReader decisions, Read
         }
         steps.Reverse();
         return steps;
+    }
+
+    /// <returns>The changes as they are stored, and the same ones as the reader can see them.</returns>
+    private async Task<(List<Revision> Changes, List<PostChange> Seen, PastAccess Past)> ReadAsync(
+        PostView post,
+        Viewer viewer,
+        CancellationToken cancel
+    )
+    {
+        var text = (await posts.OriginalAsync(post.Id, cancel))?.Body ?? "";
+        // A moved post can begin with the text of a coauthor.
+        var writer = post.State is { IsOwnText: false, Editor: { } editor } && editor.Body == text ? editor.By : post.Author;
+        List<Revision> changes =
+        [
+            new(post.Id, post.Id, RevisionKind.Edit, post.State.IsOwnText ? post.AuthorId : Guid.Empty, writer, text, ""),
+            .. await posts.HistoryAsync(post.Id, cancel),
+        ];
+        var hidden = await decisions.HistoryAsync(post.Id, DecisionProperty.Version, cancel);
+        var past = await access.PastAsync(post.Topic, viewer, cancel);
+        // The latest edit can be older than all changes that were read, or be that of a copy. No other text must count as the current one.
+        if (post.State.Edit is { } edit && changes.FindLast(change => change.Kind == RevisionKind.Edit)!.Id != edit.Id)
+        {
+            changes.RemoveAll(change => change.Id == edit.Id);
+            changes.Insert(changes.FindLastIndex(change => change.Kind == RevisionKind.Edit) + 1, edit);
+        }
+        return (changes, VersionAccess.Filter(post, changes, new(hidden, post.AuthorId), past, viewer), past);
     }
 
     private string Compare((Guid Id, string Text) before, (Guid Id, string Text) after)

@@ -170,7 +170,8 @@ public sealed class PostHtml(
         if (post.MayLinkTopics)
             plain = TopicLinks.Apply(plain, post.Details.OfType<TitledLink>());
         var colored = await (isPasserby ? colors.AddForPasserbyAsync(plain, cancel) : colors.AddToAsync(plain, cancel));
-        return (new(post, colored ?? plain, await BelowAsync(post), number, avatar), colored is not null);
+        var text = post.DetailOf<ITextDetail>()?.ApplyTo(colored ?? plain) ?? colored ?? plain;
+        return (new(post, text, await BelowAsync(post), number, avatar), colored is not null);
     }
 
     private async ValueTask<string> BelowAsync(PostView post)

@@ -23,7 +23,7 @@ internal sealed class TaskParser : InlineParser
             return false;
         var state = text[1] == ' ' ? "" : " checked=\"\"";
         var start = processor.GetSourcePosition(slice.Start);
-        processor.Inline = new HtmlInline($"<input type=\"checkbox\" disabled=\"\"{state} aria-label=\"{PostWords.Done}\" />")
+        processor.Inline = new TaskBox($"<input type=\"checkbox\" disabled=\"\"{state} aria-label=\"{PostWords.Done}\" />", first.Line)
         {
             Span = new(start, start + MarkLength - 1),
         };
@@ -31,4 +31,11 @@ internal sealed class TaskParser : InlineParser
         slice.Start += MarkLength;
         return true;
     }
+}
+
+/// <summary>The checkbox of a task.</summary>
+internal sealed class TaskBox(string tag, int line) : HtmlInline(tag)
+{
+    /// <summary>From 0.</summary>
+    public int LineOfText => line;
 }

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Moves;
@@ -14,7 +15,7 @@ using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
-/// <summary>A post with its history, and the actions that the user can take.</summary>
+/// <summary>A post with its history. Its menu has the actions that the user can take.</summary>
 [TakesFiles]
 [GuestPage(IsKept = false)]
 public sealed class PostModel(
@@ -51,7 +52,11 @@ public sealed class PostModel(
 
     public Composer Composer => ComposerFor(FormPlace.OfEdit(Post.Id), "edit-body", T["EditText"], 8);
 
-    public bool Conflict { get; private set; }
+    /// <summary>The edit that was sent, joined with those of others; null unless its author must check it.</summary>
+    public MergedText? Conflict { get; private set; }
+
+    /// <summary>The form for editing has another text than the post, so it is open without a link to it.</summary>
+    public bool IsEditing { get; private set; }
 
     /// <summary>Why the author, or somebody who has sent an edit, cannot change the post; null for other readers.</summary>
     public string? Locked { get; private set; }
@@ -86,12 +91,15 @@ public sealed class PostModel(
             Body = TypedNumbers.Keep(draft.Body, Post.Body);
             Version = Guid.TryParse(draft.About, out var version) ? version : null;
         }
+        IsEditing = Body != Post.Body;
         return Page();
     }
 
+    /// <param name="discard">The edit is cancelled, and its draft is removed.</param>
     public async Task<IActionResult> OnPostEditAsync(
         Guid id,
         string? preview,
+        bool discard,
         [FromForm(Name = FormFiles.Field)] List<IFormFile>? uploaded,
         [FromServices] Posting posting,
         CancellationToken cancel
@@ -99,6 +107,9 @@ public sealed class PostModel(
     {
         if (!await LoadAsync(id, cancel))
             return NotFound();
+        if (discard)
+            return await PostedAsync(FormPlace.OfEdit(id), Post.Address, WriteResult.Unchanged, cancel);
+        IsEditing = true;
         // A topic can have been locked, or a post can have lost its coauthors, while they typed.
         Locked ??= MayEdit ? null : PostPermissions.WhyNotEdit(Post, User);
         if (Locked is not null)
@@ -106,8 +117,7 @@ public sealed class PostModel(
         await PrepareBodyAsync(uploaded, preview, cancel);
         if (Preview is not null || !ModelState.IsValid)
             return ModelState.IsValid ? Page() : FormWithErrors();
-        var result = await posting.EditAsync(User, id, Body, Reason, Version, cancel);
-        Conflict = result.Refusal?.Status == StatusCodes.Status409Conflict;
+        var result = await posting.ChangeAsync(User, id, Reason, current => MergeAsync(current, cancel), cancel);
         return result.Refusal is { } refusal
             ? Refused(refusal)
             : await PostedAsync(FormPlace.OfEdit(id), Post.Address, result.Posted.Write, cancel);
@@ -134,6 +144,19 @@ public sealed class PostModel(
         if ((hide ?? show) is not { } version)
             return BadRequest();
         return WrittenOrErrorPage($"/p/{id}?old=1#change-{version}", await hiding.HideAsync(User, Post, version, hide is not null, cancel));
+    }
+
+    /// <summary>The text to save. After a conflict it is null, and the form goes on from the current version with all other
+    /// changes.</summary>
+    private async Task<string?> MergeAsync(PostView current, CancellationToken cancel)
+    {
+        if (Version is not { } version || version == current.Version || PostRules.Body(Body).Fault is not null)
+            return Body ?? "";
+        var merged = await history.MergeAsync(current, User, version, Body!, cancel);
+        if (merged.IsClean)
+            return merged.Text;
+        (Conflict, Body, Version) = (merged, merged.Text, current.Version);
+        return null;
     }
 
     private async Task<bool> LoadAsync(Guid id, CancellationToken cancel)

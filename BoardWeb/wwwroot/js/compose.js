@@ -2,7 +2,7 @@
 // so the tools that only writers need are in the editor (BoardWeb/Editor), which loads on first use.
 
 const me = document.querySelector('.me')?.pathname.slice(3);
-const [, , , , cancel, edit, quote, suggestions, waits, uploadFailed] = document.querySelector('.compose').dataset.words.split('|');
+const [, , , , discard, edit, quote, suggestions, waits, uploadFailed] = document.querySelector('.compose').dataset.words.split('|');
 
 function make(tag, className, textContent = '') {
   return Object.assign(document.createElement(tag), { className, textContent });
@@ -60,12 +60,13 @@ export function compose(form) {
   const host = {
     form, text, fault, request, send, insert, suggestions, uploadFailed,
     steps: [],
-    restored: form.elements.Place && watchDraft(form, text, tell),
     track: waitForJobs(form, text, tell),
     load: () => loadEditor().then(editor => equipped ??= editor.equip(host)),
     focus: () => (host.editor ?? text).focus({ preventScroll: true }),
   };
+  if (form.elements.Place) host.restored = watchDraft(host, tell);
   composers.set(form, host);
+  board.then(({ localTimes }) => localTimes(form)); // it can come from another page
   takeInput(host);
   if (form.matches('.reply')) dock(host);
   return host;
@@ -74,7 +75,8 @@ export function compose(form) {
 // --- Drafts --------------------------------------------------------------------------------------------------------------
 
 // draft.js keeps drafts. Until it has loaded, which needs the network, the text is saved in this browser.
-function watchDraft(form, text, tell) {
+function watchDraft(host, tell) {
+  const { form, text } = host;
   const { Title: title, Place: { value: place } } = form.elements;
   // The same fields as in DraftForm. Only the form for a new topic can have two of them.
   const about = ['In', 'InReplyTo', 'Version', 'To', 'Audience'].map(name => form.elements[name]).filter(Boolean);
@@ -90,18 +92,18 @@ function watchDraft(form, text, tell) {
     try { return JSON.parse(localStorage.getItem(key)); } catch { /* storage is not allowed */ }
   };
   const watched = { form, text, title, about, more, key, read, stored, tell, answer, send, first: read(), own: stored() };
-  let loading, isKept;
+  let loading, discardDraft;
   const load = (attempt = 0) => import(`./draft.js#${attempt}`).then(draft => {
-    isKept = true;
-    draft.keepDraft(watched);
+    discardDraft = draft.keepDraft(watched);
   }, () => setTimeout(load, 3000, attempt + 1));
   const start = () => loading ??= load();
+  host.discard = () => start().then(() => discardDraft?.());
   form.addEventListener('focusin', start);
   form.addEventListener('input', () => {
     watched.isChanged = true;
     start();
     try {
-      if (!isKept && !watched.own) localStorage.setItem(key, JSON.stringify({ ...read(), seen: +text.parentElement.dataset.version }));
+      if (!discardDraft && !watched.own) localStorage.setItem(key, JSON.stringify({ ...read(), seen: +text.parentElement.dataset.version }));
     } catch { /* storage is full or not allowed */ }
   });
   if (watched.own || text.value || title) return start();
@@ -157,7 +159,9 @@ function takeInput(host) {
     const { files } = pasted ?? event.dataTransfer;
     // Office programs add a picture of a copied text.
     if (files.length && !pasted?.types.includes('text/plain')) take([...files], !pasted);
-    else if (pasted?.types.includes('text/html') && !pasted.types.includes('vscode-editor-data')) {
+    // Plain lines can be a letter.
+    else if (pasted && !pasted.types.includes('vscode-editor-data')
+      && (pasted.types.includes('text/html') || pasted.getData('text/plain').trim().includes('\n'))) {
       const [html, plain, rtf] = ['html', 'plain', 'rtf'].map(type => pasted.getData(`text/${type}`).replace(/\r\n?/g, '\n'));
       const at = text.selectionStart;
       host.isTyped = false;
@@ -217,10 +221,21 @@ function dock(host) {
   const { form, text } = host;
   const raise = () => document.querySelectorAll('.reply').forEach(each => each.classList.toggle('open', each === form));
   text.parentElement.addEventListener('focusin', raise);
-  form.querySelector('.minimize, .close')?.addEventListener('click', () => {
+  const lower = () => {
     form.classList.remove('open');
     document.getElementById('main').focus({ preventScroll: true });
     import('./carry.js').then(carry => carry.offer(), () => {});
+  };
+  form.querySelector('.minimize, .close')?.addEventListener('click', lower);
+  // It replaces the button that a saved draft has, which would leave the page.
+  const button = Object.assign(make('button', 'quiet discard', discard), { type: 'button', hidden: !text.value });
+  form.querySelector('.of-draft button')?.remove();
+  form.querySelector('.actions > .hint').before(button);
+  for (const type of ['input', 'change']) text.addEventListener(type, () => { button.hidden = !text.value; });
+  button.addEventListener('click', () => {
+    if (text.readOnly) return;
+    host.discard();
+    lower();
   });
   // It does not cover the end of the post. If the end is not in view, the reader stays at their place in the post.
   host.open = (post, id) => {
@@ -302,10 +317,12 @@ function offerEditing(posts) {
       link.addEventListener('click', event => {
         if (event.ctrlKey || event.metaKey || event.shiftKey) return;
         event.preventDefault();
-        loadEditor().then(editor => editor.editHere(post, link, { cancel, request, compose })).catch(() => location.assign(link.href));
+        loadEditor().then(editor => editor.editHere(post, link, { request, compose })).catch(() => location.assign(link.href));
       });
       post.querySelector('.parts')?.after(link);
     }
+    // A page that had no tasks lacks their script.
+    if (!document.getElementById('tick') && posts.querySelector('.tick')) import('/js/tasks.js').catch(() => {});
   };
   decorate();
   new MutationObserver(decorate).observe(posts, { childList: true });

@@ -31,7 +31,10 @@ const make = (tag, textContent) => Object.assign(document.createElement(tag), { 
 /** @type {(a: Draft, b: Draft | null) => boolean} */
 const same = (a, b) => a.title === b?.title && a.about === b.about && a.body === b.body && (a.fields ?? '') === b.fields;
 
-/** @param {Watched} watched */
+/**
+ * @param {Watched} watched
+ * @returns {() => Promise<void>} Empties the form, and removes its draft here and on the servers.
+ */
 export function keepDraft({ form, text, title, about, more, key, read, stored, first, own, isChanged, tell, answer, send }) {
   const box = /** @type {HTMLElement} */ (text.parentElement);
   const [draftSaved, onlyHere, elsewhere, useOther, ...words] = `${box.dataset.words}`.split('|');
@@ -153,7 +156,7 @@ export function keepDraft({ form, text, title, about, more, key, read, stored, f
   function keepOther(draft) {
     if (others.some(other => same(draft, other))) return;
     const at = others.push({ title: draft.title, about: draft.about, body: draft.body, fields: draft.fields ?? '', to: draft.to }) - 1;
-    const note = Object.assign(make('p', `${elsewhere} `), { className: 'notice', role: 'status' });
+    const note = Object.assign(make('p', `${elsewhere} `), { className: 'notice of-draft', role: 'status' });
     const button = Object.assign(make('button', useOther), { className: 'plain', type: 'button' });
     button.addEventListener('click', () => {
       if (text.readOnly) return;
@@ -165,6 +168,18 @@ export function keepDraft({ form, text, title, about, more, key, read, stored, f
     });
     note.append(button);
     (box.closest('.editor') ?? box).before(note);
+  }
+
+  async function discard() {
+    others.length = 0;
+    hasConflict = false;
+    for (const note of form.querySelectorAll('.of-draft')) note.remove();
+    show({ title: '', about: '', body: '' });
+    store();
+    tell('');
+    while (saving) await new Promise(done => setTimeout(done, 50));
+    [saved, sent] = [null, false];
+    await save(true);
   }
 
   const isPostedElsewhere = own?.sent && !own.hasConflict && own.seen < seen && !isBegun(first);
@@ -207,6 +222,7 @@ export function keepDraft({ form, text, title, about, more, key, read, stored, f
   });
   // Only a change that waits is saved. After "Back", the browser fills the form with the text that was already posted.
   document.addEventListener('visibilitychange', () => { if (document.hidden && timer) save(true); });
+  return discard;
 }
 
 /**

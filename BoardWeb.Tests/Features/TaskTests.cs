@@ -1,0 +1,118 @@
+using System.Net;
+using AngleSharp.Dom;
+using AngleSharp.Html.Dom;
+using Connect.BoardWeb.Features.Tasks;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Tests.Moderation;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+using static Connect.BoardWeb.Tests.Publishing.SimultaneousEditTests;
+
+namespace Connect.BoardWeb.Tests.Features;
+
+public sealed class TaskTests(MariaDbStage ring)
+{
+    [Fact]
+    public async Task Five_people_tick_at_once_on_two_nodes_and_nobody_is_notified()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        var people = await Task.WhenAll(Enumerable.Range(0, 5).Select(i => TestAccount.NewAsync(ring, i % 2 == 0 ? ring.A : ring.B)));
+        var text = string.Concat(people.Select((_, i) => $"- [ ] job {i}\r\n")) + $"\r\nAsk @{people[0].Name}";
+        var post = await SharedAsync(ada, text);
+        await ring.StepAsync();
+        var address = $"/t/{(await ada.CallAsync($"GET posts/{post}"))["topic"]}";
+        var pages = await Task.WhenAll(people.Select(person => person.Browser.GoAsync(address)));
+
+        await Task.WhenAll(people.Select((person, i) => ClickAsync(person, pages[i], i)));
+
+        Assert.All(people, person => Assert.Equal(HttpStatusCode.OK, person.Browser.Status));
+        Assert.Equal(text.Replace("[ ]", "[x]"), await TextAsync(ada, post));
+        await ring.StepAsync();
+        using var guest = new Pages.PlainBrowser(ring.A.Url);
+        var shown = await guest.GoAsync(address);
+        Assert.Equal(people.Select(person => person.Name), TickersIn(shown));
+        Assert.Empty(shown.QuerySelectorAll(".tick, #tick"));
+        Assert.NotNull(shown.QuerySelector(".prose .mention"));
+        Assert.Empty(await ada.ListAsync("notifications", "by"));
+        Assert.Equal([ada.Name], await people[0].ListAsync("notifications", "by"));
+
+        var unticked = await ClickAsync(people[1], await people[1].Browser.GoAsync($"/p/{post}"), 1);
+        Assert.Equal(people.Where(person => person != people[1]).Select(person => person.Name), TickersIn(unticked));
+        Array.ForEach(people, person => person.Dispose());
+    }
+
+    [Fact]
+    public async Task Only_those_who_can_edit_tick_and_a_tick_hides_no_version()
+    {
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var post = await SharedAsync(ann, "- [ ] soup\n- [ ] tea");
+        var (old, hers) = (await ben.Browser.GoAsync($"/p/{post}"), await ann.Browser.GoAsync($"/p/{post}"));
+        await ann.CallAsync($"DELETE posts/{post}/shared");
+        await ClickAsync(ben, old, 0);
+        Assert.Equal(HttpStatusCode.Forbidden, ben.Browser.Status);
+
+        await ClickAsync(mona, await mona.Browser.GoAsync($"/p/{post}"), 0);
+        var page = await ben.Browser.GoAsync($"/p/{post}");
+        Assert.Equal([mona.Name], TickersIn(page));
+        Assert.Empty(page.QuerySelectorAll(".tick, #history .hint"));
+        Assert.Empty(await ann.ListAsync("notifications", "by"));
+
+        await ann.CallAsync($"PUT posts/{post}", new { body = "- [ ] gin\n- [x] soup" });
+        Assert.Contains("changed or removed", (await ClickAsync(ann, hers, 1)).QuerySelector(".reason")!.TextContent);
+        Assert.Equal("- [ ] gin\n- [x] soup", await TextAsync(ann, post));
+    }
+
+    [Theory]
+    [InlineData("```\n- [ ] code\n```\n- [ ] a\r\n\r\n  b\r\n  1. [X] c", "3 6")]
+    [InlineData("[^1]: note\n    - [ ] a\n\n> - [ ] b[^1]\n\n- [ ](/c)", "3 1")]
+    [InlineData("[details]\n* [ ] a\n[/details]", "1")]
+    public void Each_checkbox_is_found_in_its_line(string text, string lines)
+    {
+        Assert.Equal(lines, string.Join(' ', TaskLines.ShownIn(text)));
+        Assert.Empty(TaskLines.ShownIn(text).Except(TaskLines.In(text).Select(task => task.Line)));
+    }
+
+    [Fact]
+    public void Tasks_with_equal_words_are_told_apart_until_their_number_changes()
+    {
+        const string Text = "- [ ] help\n- [ ] help";
+        var second = TaskKeys.Of(TaskLines.In(Text)).Last().Key;
+        Assert.Equal("Hi\n- [ ] help\n- [x] help", TaskKeys.Set($"Hi\n{Text}", second, isDone: true));
+        Assert.Null(TaskKeys.Set($"- [ ] help\n{Text}", second, isDone: true));
+    }
+
+    /// <param name="history">Versions with the number of their editor. Each letter is a task, and a capital one is ticked.</param>
+    /// <param name="tickers">For each task of the last version; 0 for nobody.</param>
+    [Theory]
+    [InlineData("0aB 1AB", "10")]
+    [InlineData("0ab 1Ab 2AB 3cAB", "012")]
+    [InlineData("0a 1A 2a 3A", "3")]
+    [InlineData("0abc 1Abc 2ABc 3cBA", "021")]
+    [InlineData("0ab 1Ab 2Cb", "10")]
+    [InlineData("0a 1aB", "01")]
+    [InlineData("0ab 1Ab 2AB 3ab 4AB", "12")]
+    [InlineData("0abc 1Abc 2 3ABc", "100")]
+    public void A_task_names_who_ticked_it_last(string history, string tickers)
+    {
+        var versions = history.Split(' ').Select(each => new TextVersion(each[0] == '0' ? null : IdOf(each[0]), TextOf(each[1..]))).ToList();
+        var found = TickHistory.Of(versions);
+        Assert.Equal(tickers.Select(IdOf), tickers.Select((_, line) => found.GetValueOrDefault(line)));
+
+        static Guid IdOf(char number) => Guid.Parse(new string(number, 32));
+
+        static string TextOf(string tasks) => string.Concat(tasks.Select(t => $"- [{(char.IsUpper(t) ? 'x' : ' ')}] {char.ToLowerInvariant(t)}\n"));
+    }
+
+    private static IEnumerable<string> TickersIn(IDocument page) => page.QuerySelectorAll(".task .ticker").Select(name => name.TextContent);
+
+    /// <summary>As a browser without scripts does it.</summary>
+    private static Task<IHtmlDocument> ClickAsync(TestAccount person, IHtmlDocument page, int task)
+    {
+        var box = page.QuerySelectorAll(".task .tick")[task];
+        var form = (IHtmlFormElement)page.GetElementById(box.GetAttribute("form")!)!;
+        form.SetAttribute("action", box.GetAttribute("formaction"));
+        return person.Browser.SendFormAsync(form);
+    }
+}

@@ -1,0 +1,39 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Publishing;
+
+namespace Connect.BoardWeb.Features.Tasks;
+
+/// <summary>Gives posts with tasks their <see cref="ShownTasks"/>. Other posts cost no query and no memory.</summary>
+internal sealed class TaskMarks(TaskReader taskReader, TopicLocks locks, IServiceProvider services) : IPostPart
+{
+    /// <summary>It uses <see cref="PostReader"/>, which uses this class.</summary>
+    private ICoauthors Coauthors => field ??= services.GetRequiredService<ICoauthors>();
+
+    public async ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadShownAsync(
+        ClaimsPrincipal? reader,
+        IReadOnlyList<PostView> posts,
+        CancellationToken cancel
+    )
+    {
+        List<(Guid Post, object Detail)>? details = null;
+        foreach (var post in posts)
+        {
+            if (!TaskLines.MayBeIn(post.Body) || await taskReader.OfAsync(post, cancel) is not [_, ..] tasks)
+                continue;
+            var mayTick = reader is not null && await MayTickAsync(reader, post, cancel);
+            if (mayTick || Array.Exists(tasks, task => task.Ticker is not null))
+                (details ??= []).Add((post.Id, new ShownTasks(post.Id, new(tasks), mayTick)));
+        }
+        return details ?? Enumerable.Empty<(Guid, object)>();
+    }
+
+    private async ValueTask<bool> MayTickAsync(ClaimsPrincipal user, PostView post, CancellationToken cancel)
+    {
+        if (Identity.AccountOf(user) is null || user.WhyBarred(Right.EditText) is not null)
+            return false;
+        return (PostPermissions.WhyNotEdit(post, user) is null && await locks.WhyLockedAsync(post.Topic, user, cancel) is null)
+            || await Coauthors.IncludeAsync(user, post, cancel);
+    }
+}

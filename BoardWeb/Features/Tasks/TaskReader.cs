@@ -1,0 +1,71 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Moves;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Features.Tasks;
+
+/// <summary>A checkbox in a post.</summary>
+/// <param name="Key">From <see cref="TaskKeys"/>; null if it can be changed only in the editor.</param>
+/// <param name="Ticker">The name of the person who ticked it; null if it is open, or if that is unknown.</param>
+internal sealed record ShownTask(string? Key, string? Ticker);
+
+/// <summary>Reads the tasks of a post once for each of its versions.</summary>
+internal sealed class TaskReader(BoardDatabase database, Versions versions, Authors authors)
+{
+    /// <summary>The number of changes that are searched for ticks. Older ticks have no name.</summary>
+    private const int MaxChanges = 300;
+
+    /// <summary>The maximum number of cached tasks, about 100 bytes each.</summary>
+    private const int MaxCached = 50_000;
+
+    /// <summary>By the hash of the text too, because a repair can replace it.</summary>
+    private readonly Cache<(Guid Post, Guid Version, int Hash), (string? Key, Guid? By)[]> _known = new(MaxCached, versions, (key, _) =>
+        versions.Of(key.Post, CoreTables.PostRevision)
+    )
+    {
+        SizeOf = tasks => 2 + tasks.Length,
+    };
+
+    /// <summary>In the order of the HTML. The caller must check that the reader can see the post.</summary>
+    public async ValueTask<ShownTask[]> OfAsync(PostView post, CancellationToken cancel)
+    {
+        var key = (post.Id, post.Version, post.Body.GetHashCode(StringComparison.Ordinal));
+        var tasks = await _known.GetAsync(key, () => LoadAsync(post), cancel);
+        var people = tasks.Select(task => task.By).OfType<Guid>().Distinct().ToDictionary(id => id, id => authors.Known(id)?.Name);
+        if (people.ContainsValue(null))
+            foreach (var (id, author) in await database.ReadAsync(c => authors.Of(c, [.. people.Keys]), cancel))
+                people[id] = author.Name;
+        return Array.ConvertAll(tasks, task => new ShownTask(task.Key, task.By is { } by ? AccountName.DisplayName(people[by], by) : null));
+    }
+
+    /// <summary>The texts up to the current one, also those from before the post was moved.</summary>
+    private static List<TextVersion> VersionsOf(DbConnection connection, PostView post)
+    {
+        var family = post.State.Newest == Guid.Empty ? null : PostFamilies.Of(connection, [post.Id]).GetValueOrDefault(post.Id);
+        var copies = family?.Posts.Select(copy => copy.Id) ?? [post.Id];
+        var changes = copies.SelectMany(copy => PostRevisions.History(connection, copy, MaxChanges)).OrderBy(change => change.Id).ToList();
+        var edits = changes.FindAll(change => change.Kind == RevisionKind.Edit);
+        var current = edits.FindIndex(edit => edit.Id == post.State.Edit?.Id);
+        if (current < 0)
+            current = edits.FindLastIndex(edit => edit.Body == post.Body);
+        if (current < 0 || edits[current].Body != post.Body)
+            return [new(null, post.Body)];
+        var first = changes.Count < MaxChanges ? PostRevisions.Originals(connection, [edits[0].Post]).Values.FirstOrDefault() : null;
+        return [new(null, first ?? ""), .. edits[..(current + 1)].Select(edit => new TextVersion(edit.ById, edit.Body ?? ""))];
+    }
+
+    private async Task<(string? Key, Guid? By)[]> LoadAsync(PostView post)
+    {
+        var tasks = TaskLines.In(post.Body);
+        var keys = TaskKeys.Of(tasks).ToDictionary(task => task.Task.Line, task => task.Key);
+        var mayHaveNames = (post.Version != post.Id || post.State.Newest != Guid.Empty) && tasks.Exists(task => task.IsDone);
+        var tickers = mayHaveNames ? TickHistory.Of(await database.ReadAsync(c => VersionsOf(c, post))) : [];
+        return [.. TaskLines.ShownIn(post.Body).Select(line => (keys.GetValueOrDefault(line), TickerOf(line)))];
+
+        Guid? TickerOf(int line) => tickers.TryGetValue(line, out var by) ? by : null;
+    }
+}
