@@ -96,13 +96,17 @@ public sealed class TaskTests(MariaDbStage ring)
     [InlineData("0abc 1Abc 2 3ABc", "100")]
     public void A_task_names_who_ticked_it_last(string history, string tickers)
     {
-        var versions = history.Split(' ').Select(each => new TextVersion(each[0] == '0' ? null : IdOf(each[0]), TextOf(each[1..]))).ToList();
+        var versions = history
+            .Split(' ')
+            .Select(each => new TextVersion(each[0] == '0' ? null : IdOf(each[0]), TextOf(each[1..])))
+            .ToList();
         var found = TickHistory.Of(versions);
         Assert.Equal(tickers.Select(IdOf), tickers.Select((_, line) => found.GetValueOrDefault(line)));
 
         static Guid IdOf(char number) => Guid.Parse(new string(number, 32));
 
-        static string TextOf(string tasks) => string.Concat(tasks.Select(t => $"- [{(char.IsUpper(t) ? 'x' : ' ')}] {char.ToLowerInvariant(t)}\n"));
+        static string TextOf(string tasks) =>
+            string.Concat(tasks.Select(t => $"- [{(char.IsUpper(t) ? 'x' : ' ')}] {char.ToLowerInvariant(t)}\n"));
     }
 
     private static IEnumerable<string> TickersIn(IDocument page) => page.QuerySelectorAll(".task .ticker").Select(name => name.TextContent);

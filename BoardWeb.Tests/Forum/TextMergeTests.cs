@@ -42,7 +42,14 @@ public sealed class TextMergeTests
     [InlineData("a/b/c", "a/b!/c/d", "a/c", "a/c/d", "b!", null)]
     [InlineData("a/b/c/d", "a/c/d", "a/c/d/b", "a/c/d/b", null, "b")]
     [InlineData("a/b/c/d", "A/B/C/d", "a/x/c/d", "A/x/C/d", "B", "x")]
-    public void Edits_of_one_line_ask_and_keep_the_others(string original, string saved, string own, string text, string? theirs, string? ours)
+    public void Edits_of_one_line_ask_and_keep_the_others(
+        string original,
+        string saved,
+        string own,
+        string text,
+        string? theirs,
+        string? ours
+    )
     {
         var result = Merge(original, saved, own);
         Assert.Equal(text, result.Text.ReplaceLineEndings("/"));
@@ -55,8 +62,7 @@ public sealed class TextMergeTests
     [InlineData("a/b/c/call Lee", false)]
     [InlineData("a/call Lee/b/c/call Lee", false)]
     [InlineData("a/call/Lee/b/c", false)]
-    public void Hidden_words_are_not_in_the_result(string own, bool isClean) =>
-        Assert.All(["a/b/c", "a/call me/b/c"], saved =>
+    public void Hidden_words_are_not_in_the_result(string own, bool isClean) => Assert.All(["a/b/c", "a/call me/b/c"], saved =>
         {
             var result = Merge("a/call Lee/b/c", saved, own, isHidden: true);
             Assert.DoesNotContain("Lee", result.Text, StringComparison.Ordinal);
@@ -73,12 +79,14 @@ public sealed class TextMergeTests
 
     /// <summary>Lists with equal lines, empty lines, moves and whole rewrites.</summary>
     [Fact]
-    public void Generated_pairs_of_edits_lose_no_line_without_asking() =>
-        Assert.All(Enumerable.Range(0, 5000), seed =>
+    public void Generated_pairs_of_edits_lose_no_line_without_asking() => Assert.All(Enumerable.Range(0, 5000), seed =>
         {
             var random = new Random(seed);
             string[] repeated = ["", "- free", "| | |"];
-            List<string> original = [.. Enumerable.Range(0, random.Next(1, 12)).Select(i => random.Next(3) == 0 ? repeated[i % 3] : $"o{i}")];
+            List<string> original =
+            [
+                .. Enumerable.Range(0, random.Next(1, 12)).Select(i => random.Next(3) == 0 ? repeated[i % 3] : $"o{i}"),
+            ];
             var (saved, own) = (Edited(original, 's', random), Edited(original, 'w', random));
             var result = TextMerge.Of(string.Join('\n', original), string.Join("\r\n", saved), string.Join('\n', own));
             var lines = result.Text.ReplaceLineEndings("\n").Split('\n');
@@ -92,8 +100,7 @@ public sealed class TextMergeTests
         });
 
     [Fact]
-    public void Generated_edits_of_different_lines_never_ask() =>
-        Assert.All(Enumerable.Range(0, 5000), seed =>
+    public void Generated_edits_of_different_lines_never_ask() => Assert.All(Enumerable.Range(0, 5000), seed =>
         {
             var random = new Random(seed);
             var (original, saved, own, both) = (new List<string>(), new List<string>(), new List<string>(), new List<string>());

@@ -67,7 +67,10 @@ public sealed partial class BrowserTests
             await form.Locator("textarea").FillAsync("Not meant");
             await Assertions.Expect(form.GetByText("Draft saved")).ToBeVisibleAsync();
             await ShowAsync(page, button, fullPage: false);
-            await page.RunAndWaitForResponseAsync(() => form.GetByRole(AriaRole.Button, new() { Name = button }).ClickAsync(), "**/write/draft");
+            await page.RunAndWaitForResponseAsync(
+                () => form.GetByRole(AriaRole.Button, new() { Name = button }).ClickAsync(),
+                "**/write/draft"
+            );
         }
         await Assertions.Expect(page.Locator("#reply:not(.open) textarea")).ToHaveValueAsync("");
         Assert.DoesNotContain("draft:", await page.EvaluateAsync<string>("Object.keys(localStorage).join()"));

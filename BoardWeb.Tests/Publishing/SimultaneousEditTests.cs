@@ -82,7 +82,8 @@ public sealed class SimultaneousEditTests(MariaDbStage ring)
         return post;
     }
 
-    internal static async Task<string> TextAsync(TestAccount reader, Guid post) => $"{(await reader.CallAsync($"GET posts/{post}"))["body"]}";
+    internal static async Task<string> TextAsync(TestAccount reader, Guid post) =>
+        $"{(await reader.CallAsync($"GET posts/{post}"))["body"]}";
 
     private static string TypedIn(IHtmlDocument page) => page.QuerySelector("#edit-body")!.TextContent;
 }

@@ -531,9 +531,16 @@ public sealed class Posting(
 
     /// <summary>A name that has found its account only since the last edit would notify it.</summary>
     private static IEnumerable<NewRow> SameMentions(Func<Guid> next, Guid edit, PostView post, Guid author) =>
-        post.Names.People.Items.Select(named =>
-            new NewMention(next(), edit, post.Id, post.Topic, named.Account, author, NotificationKind.Mention, named.Key ?? "")
-        );
+        post.Names.People.Items.Select(named => new NewMention(
+            next(),
+            edit,
+            post.Id,
+            post.Topic,
+            named.Account,
+            author,
+            NotificationKind.Mention,
+            named.Key ?? ""
+        ));
 
     /// <summary>The key of a request, separate for each author.</summary>
     /// <param name="kind">Bytes that are not UTF-8, so that no key of another kind of request gives the same result.</param>

@@ -23,8 +23,8 @@ internal sealed partial record ShownTasks(Guid Post, SequenceKey<ShownTask> Task
         var (id, state, wanted) = ($"task-{Post:N}-{task.Key}", "false", "true");
         if (box.Groups["checked"].Success)
             (state, wanted) = (wanted, state);
-        return $"<button class=\"tick\" id=\"{id}\" role=\"checkbox\" aria-checked=\"{state}\" aria-labelledby=\"{id}-label\" form=\"tick\" "
-            + $"formaction=\"/p/{Post}/task?task={task.Key}&amp;done={wanted}\"></button>"
+        return $"<button class=\"tick\" id=\"{id}\" role=\"checkbox\" aria-checked=\"{state}\" aria-labelledby=\"{id}-label\" "
+            + $"form=\"tick\" formaction=\"/p/{Post}/task?task={task.Key}&amp;done={wanted}\"></button>"
             + $"<span id=\"{id}-label\">{box.Groups["label"].Value}</span>{ticker}";
     }
 

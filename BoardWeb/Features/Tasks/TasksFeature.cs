@@ -16,11 +16,14 @@ internal sealed class TasksFeature : Feature
         services.AddSingleton(
             new PagePart(PageSlot.AboveThePosts, Form)
             {
-                Applies = (model, user) => Identity.AccountOf(user) is not null && model is TopicPage page && page.Posts.Posts.Any(HasTasks),
+                Applies = (model, user) =>
+                    Identity.AccountOf(user) is not null && model is TopicPage page && page.Posts.Posts.Any(HasTasks),
                 ShapeInTopic = (_, _) => null,
             }
         );
-        services.AddSingleton(new PagePart(PageSlot.BelowThePost, Form) { Applies = (model, _) => model is PostView post && HasTasks(post) });
+        services.AddSingleton(
+            new PagePart(PageSlot.BelowThePost, Form) { Applies = (model, _) => model is PostView post && HasTasks(post) }
+        );
     }
 
     private static bool HasTasks(PostView post) => TaskLines.MayBeIn(post.Body);

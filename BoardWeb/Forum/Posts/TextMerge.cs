@@ -32,8 +32,7 @@ public sealed partial class TextMerge
     /// <summary>The words that the saved edit has taken out of lines which the own edit may have moved, or copied if they are
     /// hidden.</summary>
     private HashSet<string> TakenOut =>
-        field ??=
-        [
+        field ??= [
             .. Enumerable
                 .Range(0, _original.Length)
                 .Where(i => _own.Lines[i] != _original[i] || (_isHidden && _own.AllAdded.Contains(_original[i])))

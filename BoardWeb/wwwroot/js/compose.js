@@ -92,18 +92,18 @@ function watchDraft(host, tell) {
     try { return JSON.parse(localStorage.getItem(key)); } catch { /* storage is not allowed */ }
   };
   const watched = { form, text, title, about, more, key, read, stored, tell, answer, send, first: read(), own: stored() };
-  let loading, discardDraft;
+  let loading, forget;
   const load = (attempt = 0) => import(`./draft.js#${attempt}`).then(draft => {
-    discardDraft = draft.keepDraft(watched);
+    forget = draft.keepDraft(watched);
   }, () => setTimeout(load, 3000, attempt + 1));
   const start = () => loading ??= load();
-  host.discard = () => start().then(() => discardDraft?.());
+  host.discard = () => start().then(() => forget?.());
   form.addEventListener('focusin', start);
   form.addEventListener('input', () => {
     watched.isChanged = true;
     start();
     try {
-      if (!discardDraft && !watched.own) localStorage.setItem(key, JSON.stringify({ ...read(), seen: +text.parentElement.dataset.version }));
+      if (!forget && !watched.own) localStorage.setItem(key, JSON.stringify({ ...read(), seen: +text.parentElement.dataset.version }));
     } catch { /* storage is full or not allowed */ }
   });
   if (watched.own || text.value || title) return start();
