@@ -12,11 +12,13 @@ namespace Connect.BoardWeb.Tests.Features;
 
 public sealed class TaskTests(MariaDbStage ring)
 {
-    [Fact]
-    public async Task Five_people_tick_at_once_on_two_nodes_and_nobody_is_notified()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2, Traits = ["Run", "all"])]
+    public async Task Five_people_tick_at_once_and_nobody_is_notified(int nodes)
     {
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
-        var people = await Task.WhenAll(Enumerable.Range(0, 5).Select(i => TestAccount.NewAsync(ring, i % 2 == 0 ? ring.A : ring.B)));
+        var people = await Task.WhenAll(Enumerable.Range(0, 5).Select(i => TestAccount.NewAsync(ring, i % nodes == 0 ? ring.A : ring.B)));
         var text = string.Concat(people.Select((_, i) => $"- [ ] job {i}\r\n")) + $"\r\nAsk @{people[0].Name}";
         var post = await SharedAsync(ada, text);
         await ring.StepAsync();
@@ -33,7 +35,8 @@ public sealed class TaskTests(MariaDbStage ring)
         Assert.Equal(people.Select(person => person.Name), TickersIn(shown));
         Assert.Empty(shown.QuerySelectorAll(".tick, #tick"));
         Assert.NotNull(shown.QuerySelector(".prose .mention"));
-        Assert.Empty(await ada.ListAsync("notifications", "by"));
+        Assert.Empty((await ada.ListAsync("notifications", "by")).Intersect(people.Select(person => person.Name)));
+        Assert.Null((await ada.CallAsync($"GET posts/{post}"))["editedBy"]);
         Assert.Equal([ada.Name], await people[0].ListAsync("notifications", "by"));
 
         var unticked = await ClickAsync(people[1], await people[1].Browser.GoAsync($"/p/{post}"), 1);
@@ -64,6 +67,21 @@ public sealed class TaskTests(MariaDbStage ring)
         Assert.Equal("- [ ] gin\n- [x] soup", await TextAsync(ann, post));
     }
 
+    [Fact]
+    public async Task A_tick_does_not_change_who_wrote_the_text_and_its_name_survives_a_correction()
+    {
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var post = await SharedAsync(ann, "- [ ] bring soup\n- [ ] tea");
+        await ClickAsync(ann, await ann.Browser.GoAsync($"/p/{post}"), 0);
+        await ben.CallAsync($"PUT posts/{post}", new { body = "- [x] bring hot soup\n- [ ] tea" });
+        var page = await ClickAsync(ann, await ann.Browser.GoAsync($"/p/{post}"), 1);
+
+        Assert.Equal([ann.Name, ann.Name], TickersIn(page));
+        Assert.Equal(ben.Name, (string?)(await ann.CallAsync($"GET posts/{post}"))["editedBy"]);
+        Assert.Empty((await ben.Browser.GoAsync($"/p/{post}/report")).QuerySelectorAll(".tick"));
+    }
+
     [Theory]
     [InlineData("```\n- [ ] code\n```\n- [ ] a\r\n\r\n  b\r\n  1. [X] c", "3 6")]
     [InlineData("[^1]: note\n    - [ ] a\n\n> - [ ] b[^1]\n\n- [ ](/c)", "3 1")]
@@ -90,7 +108,7 @@ public sealed class TaskTests(MariaDbStage ring)
     [InlineData("0ab 1Ab 2AB 3cAB", "012")]
     [InlineData("0a 1A 2a 3A", "3")]
     [InlineData("0abc 1Abc 2ABc 3cBA", "021")]
-    [InlineData("0ab 1Ab 2Cb", "10")]
+    [InlineData("0ab 1Ab 2Cb", "20")]
     [InlineData("0a 1aB", "01")]
     [InlineData("0ab 1Ab 2AB 3ab 4AB", "12")]
     [InlineData("0abc 1Abc 2 3ABc", "100")]

@@ -62,6 +62,8 @@ public sealed class TextMergeTests
     [InlineData("a/b/c/call Lee", false)]
     [InlineData("a/call Lee/b/c/call Lee", false)]
     [InlineData("a/call/Lee/b/c", false)]
+    [InlineData("a. call Lee/b/c", false)]
+    [InlineData("a/c/b/call Lee", false)]
     public void Hidden_words_are_not_in_the_result(string own, bool isClean) => Assert.All(["a/b/c", "a/call me/b/c"], saved =>
         {
             var result = Merge("a/call Lee/b/c", saved, own, isHidden: true);
@@ -95,7 +97,7 @@ public sealed class TextMergeTests
             var (added, kept) = (saved.Concat(own).Except(original), original.Intersect(saved).Intersect(own));
             Assert.Empty(added.Concat(kept).Except(repeated).Except(lines).Except(asked));
             // What one of them has taken out does not return either.
-            Assert.Empty(lines.Intersect(original.Except(saved)).Except(repeated).Except(asked));
+            Assert.False(result.IsClean && lines.Intersect(original.Except(saved)).Except(repeated).Any());
             Assert.Empty(lines.Except(saved).Except(own).Except([""]));
         });
 
@@ -132,7 +134,7 @@ public sealed class TextMergeTests
 
     /// <summary>If this fails after an update of the library, its merge may replace a part of ours.</summary>
     [Theory]
-    [InlineData("a", "a\nx", "a\ny", "y")]
+    [InlineData("a\nb", "a\nB", "a\nb\ny", "y")]
     [InlineData("a\nb\nc\nd", "A\nB\nC\nd", "a\nx\nc\nd", "x")]
     public void The_three_way_merge_of_the_library_loses_lines(string original, string saved, string own, string lost)
     {

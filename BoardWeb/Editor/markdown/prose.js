@@ -14,6 +14,15 @@ const isSentence = words => /(?:[\p{L}'’]+[,.;:!?]? ){5}|[。、，]/u.test(wo
 const isCodeLine = words => !isSentence(words)
   && /[{}]|\w\(.*\);|\w\([^)]*[,.'"_]|\w\(\)|\w *[-+:]?= *\S|^(?:\$ |#!|\/\/|<\/?\w+[ >]|\.?\/\w|at \w+\.\w)| --?[a-z]+\b/.test(words);
 
+/**
+ * The indentation of a program must stay, also where a line of it has only words.
+ * @param {string} text
+ */
+function isSource(text) {
+  const lines = text.split('\n').map(line => line.trim()).filter(Boolean);
+  return lines.filter(isCodeLine).length > (lines.some(isSentence) ? lines.length / 3 : 0);
+}
+
 /** @param {string} line */
 function partsOf(line) {
   const [, quote = '', indent = '', words = ''] = /^((?: {0,3}> ?)*)([ \t]*)(.*)$/s.exec(line) ?? [];
@@ -60,7 +69,7 @@ function escapedAt(paragraph, at, isInList) {
  * @param {string} text Its lines end with \n.
  */
 export function markdownOfProse(text) {
-  if (markdown.test(text)) return /```|~~~/.test(text) ? text : text.replace(/^-- $/gm, '\\--');
+  if (markdown.test(text) || isSource(text)) return /```|~~~/.test(text) ? text : text.replace(/^-- $/gm, '\\--');
   /** @type {number | undefined} The indentation of the list that the paragraph is in. */
   let list;
   let [cut, isCode] = [0, false];

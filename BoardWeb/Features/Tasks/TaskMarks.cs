@@ -22,7 +22,7 @@ internal sealed class TaskMarks(TaskReader taskReader, TopicLocks locks, IServic
         {
             if (!TaskLines.MayBeIn(post.Body) || await taskReader.OfAsync(post, cancel) is not [_, ..] tasks)
                 continue;
-            var mayTick = reader is not null && await MayTickAsync(reader, post, cancel);
+            var mayTick = reader is not null && post.DetailOf<FixedPostText>() is null && await MayTickAsync(reader, post, cancel);
             if (mayTick || Array.Exists(tasks, task => task.Ticker is not null))
                 (details ??= []).Add((post.Id, new ShownTasks(post.Id, new(tasks), mayTick)));
         }

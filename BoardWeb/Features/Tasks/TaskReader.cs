@@ -2,7 +2,6 @@ using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum;
-using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Tables;
 
@@ -42,27 +41,30 @@ internal sealed class TaskReader(BoardDatabase database, Versions versions, Auth
         return Array.ConvertAll(tasks, task => new ShownTask(task.Key, task.By is { } by ? AccountName.DisplayName(people[by], by) : null));
     }
 
-    /// <summary>The texts up to the current one, also those from before the post was moved.</summary>
+    /// <summary>The texts up to the current one. Who ticked before the post was moved is not for the readers of its new place.</summary>
     private static List<TextVersion> VersionsOf(DbConnection connection, PostView post)
     {
-        var family = post.State.Newest == Guid.Empty ? null : PostFamilies.Of(connection, [post.Id]).GetValueOrDefault(post.Id);
-        var copies = family?.Posts.Select(copy => copy.Id) ?? [post.Id];
-        var changes = copies.SelectMany(copy => PostRevisions.History(connection, copy, MaxChanges)).OrderBy(change => change.Id).ToList();
-        var edits = changes.FindAll(change => change.Kind == RevisionKind.Edit);
-        var current = edits.FindIndex(edit => edit.Id == post.State.Edit?.Id);
+        var changes = PostRevisions.History(connection, post.Id, MaxChanges);
+        var current = changes.FindIndex(change => change.Id == post.State.Edit?.Id && change.Body == post.Body);
         if (current < 0)
-            current = edits.FindLastIndex(edit => edit.Body == post.Body);
-        if (current < 0 || edits[current].Body != post.Body)
             return [new(null, post.Body)];
-        var first = changes.Count < MaxChanges ? PostRevisions.Originals(connection, [edits[0].Post]).Values.FirstOrDefault() : null;
-        return [new(null, first ?? ""), .. edits[..(current + 1)].Select(edit => new TextVersion(edit.ById, edit.Body ?? ""))];
+        var first = changes.Count < MaxChanges ? PostRevisions.Originals(connection, [post.Id]).GetValueOrDefault(post.Id) : null;
+        List<TextVersion> texts = [new(null, first ?? "")];
+        for (var i = 0; i <= current; i++)
+        {
+            // A post that is moved back brings its text along, as an edit.
+            var isBrought = i > 1 && changes[i - 1].Kind == RevisionKind.Restore && changes[i - 2].IsMoveAway;
+            if (changes[i].Kind == RevisionKind.Edit)
+                texts.Add(new(isBrought ? null : changes[i].ById, changes[i].Body ?? ""));
+        }
+        return texts;
     }
 
     private async Task<(string? Key, Guid? By)[]> LoadAsync(PostView post)
     {
         var tasks = TaskLines.In(post.Body);
         var keys = TaskKeys.Of(tasks).ToDictionary(task => task.Task.Line, task => task.Key);
-        var mayHaveNames = (post.Version != post.Id || post.State.Newest != Guid.Empty) && tasks.Exists(task => task.IsDone);
+        var mayHaveNames = post.State.Edit is not null && tasks.Exists(task => task.IsDone);
         var tickers = mayHaveNames ? TickHistory.Of(await database.ReadAsync(c => VersionsOf(c, post))) : [];
         return [.. TaskLines.ShownIn(post.Body).Select(line => (keys.GetValueOrDefault(line), TickerOf(line)))];
 

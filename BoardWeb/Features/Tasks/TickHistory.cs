@@ -62,6 +62,13 @@ public static class TickHistory
         return null;
     }
 
+    /// <summary>Otherwise an editor could put any words beside somebody's name.</summary>
+    private static bool AreAlike(string one, string other)
+    {
+        var (words, others) = (one.Split(' '), other.Split(' '));
+        return 2 * words.Intersect(others).Count() >= Math.Max(words.Length, others.Length);
+    }
+
     /// <summary>For each later task, the earlier one, also if it was moved or reworded; -1 if it is new.</summary>
     private static int[] PlacesIn(List<TaskLine> earlier, List<TaskLine> later)
     {
@@ -72,7 +79,7 @@ public static class TickHistory
             if (places[i] >= 0 && before[places[i]] == after[i])
                 continue;
             var isReworded = places[i] >= 0 && !before.Contains(after[i]) && !after.Contains(before[places[i]]);
-            if (!isReworded)
+            if (!isReworded || !AreAlike(before[places[i]], after[i]))
                 places[i] = before.Count(label => label == after[i]) == 1 ? before.IndexOf(after[i]) : -1;
         }
         return places;

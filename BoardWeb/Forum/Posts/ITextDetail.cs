@@ -6,3 +6,6 @@ public interface ITextDetail
     /// <summary>It must read nothing but the detail and the language.</summary>
     string ApplyTo(string html);
 }
+
+/// <summary>The detail of a post on a page that cannot change its text, such as that of a report.</summary>
+public sealed record FixedPostText;

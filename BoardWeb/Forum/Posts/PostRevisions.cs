@@ -127,6 +127,8 @@ public static class PostRevisions
             var edits = copies.Select(copy => copy.Id).Union([post]).SelectMany(id => editors[id]).Where(edit => edit.Body == text);
             states[post] = states[post] with { Editor = RowOrder.Latest(edits, edit => edit.Id) };
         }
+        foreach (var (post, state) in states.Where(each => TaskLines.MayBeIn(each.Value.Edit?.Body ?? "")).ToList())
+            states[post] = state with { Editor = EditorBeforeTicks(connection, post, state) };
         return states;
     }
 
@@ -210,6 +212,19 @@ public static class PostRevisions
         var revisions = Read(connection, [post], isChange, $"ORDER BY r.id DESC LIMIT {limit}");
         revisions.Reverse();
         return revisions;
+    }
+
+    /// <summary>A tick changes no words, so the editor stays the one who has saved them.</summary>
+    private static Revision? EditorBeforeTicks(DbConnection connection, Guid post, PostState state)
+    {
+        var (text, first) = (state.Edit!.Body!, Originals(connection, [post]).GetValueOrDefault(post, ""));
+        if (text != first && TaskLines.AreAllThatDiffers(first, text))
+            return null;
+        var edits = History(connection, post, PostReader.MaxHistory).FindAll(change => change.Kind == RevisionKind.Edit);
+        var written = edits.FindLastIndex(edit => !TaskLines.AreAllThatDiffers(edit.Body ?? "", text)) + 1;
+        if (written >= edits.Count - 1)
+            return state.Editor;
+        return CoauthorMark.IsOn(edits[written].Id) ? edits[written] : null;
     }
 
     /// <summary>A query for the text of the latest edit <c>l</c> of the post of <c>r</c> that meets a condition.</summary>

@@ -82,10 +82,11 @@ public sealed partial class TextMerge
     {
         var (saved, own) = (_saved.Lines[at], _own.Lines[at]);
         var line = own == _original[at] ? saved : own;
-        if (line != saved && saved != _original[at])
+        var bringsBack = line != saved && TakenOut.Overlaps(WordsOf(own).Except(WordsOf(_original[at])));
+        if (bringsBack || (line != saved && saved != _original[at]))
         {
             _conflicts.Add(new(saved, own));
-            if (_isHidden && TakenOutOf(at).Intersect(WordsOf(own)).Any())
+            if (_isHidden && (bringsBack || TakenOutOf(at).Intersect(WordsOf(own)).Any()))
                 line = saved;
         }
         if (line is not null)

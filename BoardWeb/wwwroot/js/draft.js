@@ -186,6 +186,7 @@ export function keepDraft({ form, text, title, about, more, key, read, stored, f
   if (!isPostedElsewhere) own?.others?.forEach(keepOther);
   if (box.dataset.typed) { // the form was sent and has come back, or a quote was added
     if (own && !own.sent && location.search.includes('quote=') && !text.value.includes(own.body.trim())) offer(own);
+    else if (own && form.querySelector('.unmerged')) offer(own); // the form has none of its changes
     seen = Math.max(seen, own?.seen ?? 0);
     saved = null;
     changed();
