@@ -2,7 +2,7 @@
 // so the tools that only writers need are in the editor (BoardWeb/Editor), which loads on first use.
 
 const me = document.querySelector('.me')?.pathname.slice(3);
-const [, , , , discard, edit, quote, suggestions, waits, uploadFailed] = document.querySelector('.compose').dataset.words.split('|');
+const [, , , , , edit, quote, suggestions, waits, uploadFailed] = document.querySelector('.compose').dataset.words.split('|');
 
 function make(tag, className, textContent = '') {
   return Object.assign(document.createElement(tag), { className, textContent });
@@ -66,7 +66,6 @@ export function compose(form) {
   };
   if (form.elements.Place) host.restored = watchDraft(host, tell);
   composers.set(form, host);
-  board.then(({ localTimes }) => localTimes(form)); // it can come from another page
   takeInput(host);
   if (form.matches('.reply')) dock(host);
   return host;
@@ -91,7 +90,7 @@ function watchDraft(host, tell) {
   const stored = () => {
     try { return JSON.parse(localStorage.getItem(key)); } catch { /* storage is not allowed */ }
   };
-  const watched = { form, text, title, about, more, key, read, stored, tell, answer, send, first: read(), own: stored() };
+  const watched = { form, text, title, about, more, key, read, stored, tell, answer, send, board, first: read(), own: stored() };
   let loading, forget;
   const load = (attempt = 0) => import(`./draft.js#${attempt}`).then(draft => {
     forget = draft.keepDraft(watched);
@@ -221,21 +220,10 @@ function dock(host) {
   const { form, text } = host;
   const raise = () => document.querySelectorAll('.reply').forEach(each => each.classList.toggle('open', each === form));
   text.parentElement.addEventListener('focusin', raise);
-  const lower = () => {
+  form.querySelector('.minimize, .close')?.addEventListener('click', () => {
     form.classList.remove('open');
     document.getElementById('main').focus({ preventScroll: true });
     import('./carry.js').then(carry => carry.offer(), () => {});
-  };
-  form.querySelector('.minimize, .close')?.addEventListener('click', lower);
-  // It replaces the button that a saved draft has, which would leave the page.
-  const button = Object.assign(make('button', 'quiet discard', discard), { type: 'button', hidden: !text.value });
-  form.querySelector('.of-draft button')?.remove();
-  form.querySelector('.actions > .hint').before(button);
-  for (const type of ['input', 'change']) text.addEventListener(type, () => { button.hidden = !text.value; });
-  button.addEventListener('click', () => {
-    if (text.readOnly) return;
-    host.discard();
-    lower();
   });
   // It does not cover the end of the post. If the end is not in view, the reader stays at their place in the post.
   host.open = (post, id) => {

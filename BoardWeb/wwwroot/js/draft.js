@@ -20,6 +20,7 @@
  * @property {Draft} first What the server has put into it.
  * @property {Copy | null} own Its copy when the page was opened.
  * @property {boolean} isChanged By its author, before this script has loaded.
+ * @property {Promise<{ localTimes(root: Element): void }>} board
  * @property {(message: string) => void} tell
  * @property {(form: HTMLFormElement, id: string, author?: string) => void} answer
  * @property {(form: HTMLFormElement, what: string, fields: string[][], options: RequestInit) => Promise<Response>} send
@@ -35,9 +36,9 @@ const same = (a, b) => a.title === b?.title && a.about === b.about && a.body ===
  * @param {Watched} watched
  * @returns {() => Promise<void>} Empties the form, and removes its draft here and on the servers.
  */
-export function keepDraft({ form, text, title, about, more, key, read, stored, first, own, isChanged, tell, answer, send }) {
+export function keepDraft({ form, text, title, about, more, key, read, stored, first, own, isChanged, tell, answer, send, board }) {
   const box = /** @type {HTMLElement} */ (text.parentElement);
-  const [draftSaved, onlyHere, elsewhere, useOther, ...words] = `${box.dataset.words}`.split('|');
+  const [draftSaved, onlyHere, elsewhere, useOther, discardWord, ...words] = `${box.dataset.words}`.split('|');
   const [, , place] = key.split(':');
   const [, name] = place.split('.'); // see FormPlace.Key
   // Texts that the server may have saved without an answer. They are not from another device.
@@ -223,7 +224,29 @@ export function keepDraft({ form, text, title, about, more, key, read, stored, f
   });
   // Only a change that waits is saved. After "Back", the browser fills the form with the text that was already posted.
   document.addEventListener('visibilitychange', () => { if (document.hidden && timer) save(true); });
+  // The form can come from another page, with the date of its draft in UTC.
+  void board.then(loaded => loaded.localTimes(form));
+  if (form.matches('.reply')) addDiscarding(form, text, discardWord, discard);
   return discard;
+}
+
+/**
+ * Gives a reply that has a text a button to discard it. It replaces that of a saved draft, which would leave the page.
+ * @param {HTMLFormElement} form
+ * @param {HTMLTextAreaElement} text
+ * @param {string} word
+ * @param {() => Promise<void>} discard
+ */
+function addDiscarding(form, text, word, discard) {
+  const button = Object.assign(make('button', word), { className: 'quiet', type: 'button', hidden: !text.value });
+  form.querySelector('.of-draft [formaction]')?.remove();
+  form.querySelector('.actions > .hint')?.before(button);
+  for (const type of ['input', 'change']) text.addEventListener(type, () => { button.hidden = !text.value; });
+  button.addEventListener('click', () => {
+    if (text.readOnly) return;
+    void discard();
+    /** @type {HTMLElement | null} */ (form.querySelector('.minimize'))?.click();
+  });
 }
 
 /**
