@@ -32,6 +32,12 @@ public sealed partial class BrowserTests
         var page = await OpenAsync(node);
         await using var browser = page.Context;
         await CheckAsync("front", "/", "main", "Eleven kilos");
+        await Assertions.Expect(page.Locator(".topics .title", new() { HasText = "A bench" })).ToBeInViewportAsync();
+        await Assertions.Expect(page.Locator(".topics .title", new() { HasText = "Open day" })).ToBeInViewportAsync();
+        await CheckAsync("event", await TopicAsync("general", "Open day"), "article.post", "23 going");
+        foreach (var part in new[] { ".coauthors", ".task", ".prose img" })
+            await Assertions.Expect(page.Locator("article.post").First.Locator(part).First).ToBeVisibleAsync();
+        await CheckAsync("ideas", "/c/ideas", ".idea-votes", "17");
         await CheckAsync("subchannel", "/c/garden", "main", "Hive news");
         await CheckAsync("poll", await TopicAsync("bees", "Eleven"), ".poll li:nth-child(3)", "17 votes");
         await Assertions.Expect(page.Locator("a.mention")).ToHaveTextAsync("@beekeepers");

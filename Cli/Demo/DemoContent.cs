@@ -17,6 +17,11 @@ internal sealed record DemoPost(string Author, TimeSpan Age, IReadOnlyList<(stri
 
     /// <summary>The author of the topic has accepted it as the answer.</summary>
     public bool IsAnswer { get; init; }
+
+    /// <summary>Everybody can edit it.</summary>
+    public bool IsShared { get; init; }
+
+    public DemoEvent? Event { get; init; }
 }
 
 /// <param name="Posts">Oldest first.</param>
@@ -26,6 +31,12 @@ internal sealed record DemoTopic(string Title, bool Pinned, IReadOnlyList<DemoPo
     public string? Drawing { get; init; }
 
     public IReadOnlyList<string> Tags { get; init; } = [];
+
+    /// <summary>The number of people who vote for it in a channel for ideas.</summary>
+    public int Votes { get; init; }
+
+    /// <summary>That of an idea; null while it is open.</summary>
+    public string? Status { get; init; }
 
     /// <summary>The post that a post replies to: the latest earlier one that contains the text quoted at its start.</summary>
     /// <param name="number">The index of the replying post.</param>
@@ -55,6 +66,9 @@ internal sealed record DemoChannel(string Slug, string Title, string About, int 
 
     /// <summary>The only group that can start topics; null for all members.</summary>
     public string? Starters { get; init; }
+
+    /// <summary>As the board stores it; null for a channel with only topics.</summary>
+    public string? Kind { get; init; }
 }
 
 /// <summary>
@@ -144,6 +158,7 @@ internal sealed partial record DemoContent(
             Parent = fields.GetValueOrDefault("Parent"),
             Readers = fields.GetValueOrDefault("Readers"),
             Starters = fields.GetValueOrDefault("Starters"),
+            Kind = fields.GetValueOrDefault("Kind"),
         };
     }
 
@@ -159,6 +174,10 @@ internal sealed partial record DemoContent(
     {
         if (heading.Split(" [tags: ") is [var rest, [.. var tags, ']']])
             return Topic(rest, posts) with { Tags = tags.Split(", ") };
+        if (heading.Split(" [status: ") is [var withVotes, [.. var status, ']']])
+            return Topic(withVotes, posts) with { Status = status };
+        if (heading.Split(" [votes: ") is [var idea, [.. var votes, ']']])
+            return Topic(idea, posts) with { Votes = int.Parse(votes, CultureInfo.InvariantCulture) };
         if (heading.EndsWith(PinnedMark, StringComparison.Ordinal))
             return new(heading[..^PinnedMark.Length], true, posts);
         return heading.Split(" [") is [var title, var file] && file.EndsWith(DrawingEnding + "]", StringComparison.Ordinal)
@@ -168,7 +187,8 @@ internal sealed partial record DemoContent(
 
     private static DemoPost Post(Match heading, string text)
     {
-        var (body, poll) = DemoPoll.Split(text);
+        var (rest, planned) = DemoEvent.Split(text);
+        var (body, poll) = DemoPoll.Split(rest);
         var signs = heading.Groups["sign"].Captures.Zip(heading.Groups["people"].Captures);
         return new(
             heading.Groups["author"].Value,
@@ -179,6 +199,8 @@ internal sealed partial record DemoContent(
         {
             Poll = poll,
             IsAnswer = heading.Groups["answer"].Success,
+            IsShared = heading.Groups["shared"].Success,
+            Event = planned,
         };
 
         int Number(string unit) =>
@@ -214,7 +236,7 @@ internal sealed partial record DemoContent(
 
     [GeneratedRegex(
         @"\A## (?<author>[^,]+),(?: (?<days>\d+)d)?(?: (?<hours>\d+)h)?(?: (?<minutes>\d+)m)?"
-            + @"(?:, (?<sign>[^ ]+) (?<people>\d+))*(?<answer> \[answer\])?\z",
+            + @"(?:, (?<sign>[^ ]+) (?<people>\d+))*(?<answer> \[answer\])?(?<shared> \[shared\])?\z",
         RegexOptions.CultureInvariant
     )]
     private static partial Regex Heading();

@@ -4,7 +4,7 @@ using Connect.Node.Moving;
 
 namespace Connect.Cli.Demo;
 
-// Groups, the rights in channels, tags, accepted answers and polls.
+// Groups, the rights in channels, tags, accepted answers, ideas, events and polls.
 internal sealed partial class DemoSource
 {
     private Guid GroupId(string name) => Id(ring, start - Age, "group", name);
@@ -74,6 +74,58 @@ internal sealed partial class DemoSource
                     ["question"] = posts[0],
                     ["author"] = author,
                     ["accepted"] = true,
+                }
+            );
+    }
+
+    /// <summary>So many people, each with the id of their row. The order of these ids decides who.</summary>
+    private IEnumerable<(Guid Account, Guid Row)> SomePeople(int count, DateTimeOffset time, string kind, Guid subject) =>
+        _people.Values.Select(person => (person, Row: Id(ring, time, kind, $"{subject}/{person}"))).OrderBy(each => each.Row).Take(count);
+
+    private IEnumerable<JsonObject> Votes(DemoTopic topic, Guid id) =>
+        SomePeople(topic.Votes, start - topic.Posts[^1].Age, "idea-vote", id)
+            .Select(vote =>
+                Made(
+                    "idea-vote",
+                    vote.Row,
+                    new()
+                    {
+                        ["topic"] = id,
+                        ["author"] = vote.Account,
+                        ["given"] = true,
+                    }
+                )
+            );
+
+    private IEnumerable<JsonObject> EventOf(DemoPost post, Guid id)
+    {
+        if (post.Event is not { } planned)
+            yield break;
+        var midnight = new DateTimeOffset(start.UtcDateTime.Date, TimeSpan.Zero);
+        yield return Made(
+            "event",
+            Id(ring, start - post.Age, "event", $"{id}"),
+            new()
+            {
+                ["post"] = id,
+                ["author"] = _people[post.Author],
+                ["state"] = "planned",
+                ["startsAt"] = (midnight + planned.Starts).ToUnixTimeMilliseconds(),
+                ["endsAt"] = (midnight + planned.Ends).ToUnixTimeMilliseconds(),
+                ["allDay"] = false,
+                ["timeZone"] = "UTC",
+                ["place"] = planned.Place,
+            }
+        );
+        foreach (var (person, row) in SomePeople(planned.Going, start - (post.Age / 2), "event-answer", id))
+            yield return Made(
+                "event-answer",
+                row,
+                new()
+                {
+                    ["post"] = id,
+                    ["author"] = person,
+                    ["answer"] = "going",
                 }
             );
     }

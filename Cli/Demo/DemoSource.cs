@@ -96,6 +96,8 @@ internal sealed partial class DemoSource(DemoContent content, string ring, DateT
             yield return Decision(id, start - Age, "title", channel.Title);
             yield return Decision(id, start - Age, "description", channel.About);
             yield return Decision(id, start - Age, "place", channel.Place.ToString(CultureInfo.InvariantCulture));
+            if (channel.Kind is { } kind)
+                yield return Decision(id, start - Age, "kind", kind);
             foreach (var item in channel.Topics.SelectMany(t => Topic(id, $"{channel.Slug}/{t.Title}", t)))
                 yield return item;
         }
@@ -130,6 +132,8 @@ internal sealed partial class DemoSource(DemoContent content, string ring, DateT
             );
             if (topic.Pinned)
                 yield return Decision(id, began, "pinned", "1");
+            if (topic.Status is { } status)
+                yield return Decision(id, start - topic.Posts[^1].Age, "idea-status", status);
             if (topic.Drawing is { } file)
             {
                 yield return Decision(id, began, "drawing", content.Drawings[file].Format);
@@ -154,8 +158,12 @@ internal sealed partial class DemoSource(DemoContent content, string ring, DateT
                 );
                 foreach (var item in Mentions(post, posts[i], id).Concat(Reactions(post, posts[i])).Concat(PollOf(post, posts[i])))
                     yield return item;
+                foreach (var item in EventOf(post, posts[i]))
+                    yield return item;
+                if (post.IsShared)
+                    yield return Decision(posts[i], start - post.Age, "post-shared", "1");
             }
-            foreach (var item in TagsAndAnswer(topic, id, posts))
+            foreach (var item in TagsAndAnswer(topic, id, posts).Concat(Votes(topic, id)))
                 yield return item;
         }
     }
