@@ -28,6 +28,7 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         using var admin = new PlainBrowser(_stage.A.Url);
         await admin.SignInAsync("administrator", _stage.Token);
         Assert.Equal(11, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
+        Assert.Equal(3, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps a:not(details a)").Length);
         await admin.FollowAsync(".first-steps a");
         var own = await admin.SendAsync("main form", ("Name", "Olga"), ("Password", PlainBrowser.Password));
         Assert.Equal(("Olga", 10), (own.QuerySelector(".me")!.TextContent, own.QuerySelectorAll(".first-steps li:not(.done) a").Length));

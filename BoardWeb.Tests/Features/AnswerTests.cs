@@ -18,9 +18,13 @@ public sealed class AnswerTests(MariaDbStage ring, MySqlStage mysql)
         var stage = StageOn.Of(engine, ring, mysql);
         using var ann = await Reader.NewAsync(stage);
         using var bob = await Reader.NewAsync(stage);
-        var (topic, question) = await AskAsync(ann);
+        var channel = await Reader.ChannelAsync(stage);
+        var (topic, question) = await AskAsync(ann, channel);
         var (oolong, own) = (await bob.PostAsync(topic, "Try **Oolong**"), await ann.PostAsync(topic, "Assam " + new string('m', 800)));
         await bob.CallAsync($"PUT topics/{topic}/attention", new { level = "normal" });
+        Assert.False(await ann.SeesAsync($"/t/{topic}", ".accept-answer"));
+        await Reader.AdminAsync(stage, $"PUT channels/{channel}/kind", new { kind = "support" });
+        await stage.StepAsync();
         Assert.False(await bob.SeesAsync($"/t/{topic}", ".accept-answer"));
         Assert.Equal(HttpStatusCode.Forbidden, await AcceptAsync(bob, topic, oolong));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, await AcceptAsync(ann, topic, question));
@@ -33,14 +37,14 @@ public sealed class AnswerTests(MariaDbStage ring, MySqlStage mysql)
         Assert.NotNull(page.QuerySelector($"#p-{oolong} .badge.answered"));
         Assert.Equal([("accepted", topic)], await bob.NewsAsync());
         bob.Browser.MoveTo(stage.B.Url);
-        Assert.True(await bob.SeesAsync("/c/general", $"#t-{topic} .answered"));
+        Assert.True(await bob.SeesAsync($"/c/{channel}?sort=latest", $"#t-{topic} .answered"));
 
         Assert.Equal(HttpStatusCode.OK, await AcceptAsync(ann, topic, own));
         Assert.EndsWith("…", (await bob.Browser.GoAsync($"/t/{topic}")).QuerySelector(".answer p")!.TextContent);
         Assert.Empty(await bob.NewsAsync());
         await ann.Browser.GoAsync($"/p/{own}");
         Assert.Null((await ann.Browser.SendAsync("#answer")).QuerySelector(".answer, .answered"));
-        Assert.False(await bob.SeesAsync("/c/general", $"#t-{topic} .answered"));
+        Assert.False(await bob.SeesAsync($"/c/{channel}?sort=latest", $"#t-{topic} .answered"));
     }
 
     [Theory]
@@ -162,9 +166,9 @@ public sealed class AnswerTests(MariaDbStage ring, MySqlStage mysql)
         Assert.DoesNotContain(trace.Statements, sql => sql.Contains("FROM topic_tag x"));
     }
 
-    private static async Task<(Guid Topic, Guid Question)> AskAsync(Reader by)
+    private static async Task<(Guid Topic, Guid Question)> AskAsync(Reader by, string channel = "general")
     {
-        var made = await by.CallAsync("POST channels/general/topics", new { title = "Which tea?", body = PageTests.Unique() });
+        var made = await by.CallAsync($"POST channels/{channel}/topics", new { title = "Which tea?", body = PageTests.Unique() });
         return ((Guid)made["id"]!, (Guid)made["postId"]!);
     }
 

@@ -25,8 +25,8 @@ public sealed class BookmarkTests(MariaDbStage ring, MySqlStage mysql)
         ann.Browser.MoveTo(ring.B.Url);
         await ann.Browser.GoAsync($"/t/{topic}");
         ann.Browser.MoveTo(ring.A.Url);
-        await ann.Browser.FollowAsync($"#p-{post} .bookmark.add");
-        Assert.NotNull((await ann.Browser.SendAsync("#bookmark")).QuerySelector($"#p-{post} .bookmark.remove"));
+        await ann.Browser.FollowAsync($"#p-{post} .post-foot > a:last-child");
+        Assert.NotNull((await ann.Browser.SendAsync("#bookmark")).QuerySelector($"#p-{post} .bookmark"));
         Assert.True(await ann.SeesMarkAsync(topic));
         Assert.False(await bob.SeesMarkAsync(topic));
         Assert.Empty(await bob.PostsAsync());
@@ -52,8 +52,8 @@ public sealed class BookmarkTests(MariaDbStage ring, MySqlStage mysql)
         using var end = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         string? line;
         do line = await stream.ReadLineAsync(end.Token);
-        while (line?.Contains("#bookmark") == false);
-        Assert.Contains("handler=remove", line);
+        while (line?.Contains("post-foot") == false);
+        Assert.Contains("Bookmarked", line);
     }
 
     [Theory]
@@ -199,8 +199,7 @@ public sealed class BookmarkTests(MariaDbStage ring, MySqlStage mysql)
 
         public async Task RemoveAsync(Guid post) => (await Api.DeleteAsync($"/api/v1/posts/{post}/bookmark")).EnsureSuccessStatusCode();
 
-        public async Task<bool> SeesMarkAsync(Guid topic) =>
-            (await Browser.GoAsync($"/t/{topic}")).QuerySelector(".bookmark.remove") is not null;
+        public async Task<bool> SeesMarkAsync(Guid topic) => (await Browser.GoAsync($"/t/{topic}")).QuerySelector(".bookmark") is not null;
 
         /// <summary>The posts on all pages of the list.</summary>
         public async Task<List<Guid>> PostsAsync(string after = "")

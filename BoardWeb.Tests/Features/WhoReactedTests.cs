@@ -24,6 +24,7 @@ public sealed class WhoReactedTests(MariaDbStage ring)
 
         using var guest = new PlainBrowser(ring.A.Url);
         await guest.GoAsync($"/t/{created["id"]}");
+        await guest.FollowAsync(".post-foot > a:last-child");
         var page = await guest.FollowAsync(".reactions .who");
         Assert.Equal([cat.Name, bob.Name], page.QuerySelectorAll("#reacted-like a").Select(link => link.TextContent));
         Assert.Equal([cat.Name, bob.Name, ann.Name], await NamesAsync(ann.Api));

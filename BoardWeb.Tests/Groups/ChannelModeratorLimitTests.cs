@@ -276,6 +276,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         var topic = await bob.OpenAsync(_own);
         var reply = await _ann.PostAsync(topic);
         await _ann.Api.ExpectAsync(200, $"PATCH topics/{topic}", "{'title':'Which tea?'}");
+        await stage.AdminAsync($"PUT channels/{_own}/kind", "{'kind':'support'}");
         await stage.AdminAsync($"PUT topics/{topic}/tags", "{'tags':['old-teas']}");
         await ExpectLinksAsync(true);
 

@@ -23,6 +23,7 @@ public sealed class BackupPageTests
         await owner.SignInAsync("administrator", token);
         Report(new());
         Assert.Contains("no backup", Text(await owner.GoAsync("/admin"), "#needs-backup"));
+        Assert.Single(Text(await owner.GoAsync("/admin"), "main").Split(), word => word.Contains("ackup", StringComparison.Ordinal));
 
         await AssertProviderNeedsDelegationAsync(node, owner);
         Report(new());
@@ -154,10 +155,10 @@ public sealed class BackupPageTests
         )
         {
             node.Daemon.Ring = report;
-            Assert.Contains(says, Text(await owner.GoAsync("/admin"), "#survives-provider"));
+            Assert.Contains(says, Text(await owner.GoAsync("/admin/backups"), "#survives-provider"));
         }
-        Assert.Contains("are sent to the others", Text(await owner.GoAsync("/admin"), "#survives-server"));
-        Assert.Equal("Backups", Text(await owner.GoAsync("/admin"), "#survives-all a[href='/admin/backups']"));
+        Assert.Contains("are sent to the others", Text(await owner.GoAsync("/admin/backups"), "#survives-server"));
+        Assert.Null((await owner.GoAsync("/admin")).QuerySelector("#survives"));
     }
 
     private static BackupSettings Stored(BoardNode node) => BackupSettings.In(node.Service<RingSettingsWatch>().ReadNow());

@@ -41,7 +41,7 @@ public sealed class ClosedTopicTests(MariaDbStage ring)
     {
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
         using var sam = await TestAccount.NewAsync(ring, ring.A);
-        const string Offers = "a[href$='#reply'], .reaction.add, .choose, #react [name=give]";
+        const string Offers = "a[href$='#reply'], .choose, #react [name=give]";
         var slug = await RemovalTests.ChannelAsync(ada);
         var (_, post) = await ada.TopicAsync(slug, "Tea");
         await sam.CallAsync($"PUT posts/{post}/reactions/thanks");

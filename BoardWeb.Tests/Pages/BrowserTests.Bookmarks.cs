@@ -6,7 +6,7 @@ namespace Connect.BoardWeb.Tests.Pages;
 public sealed partial class BrowserTests
 {
     [Fact, Trait("Run", "all")]
-    public async Task One_click_bookmarks_a_post_on_a_small_phone_and_the_menu_leads_to_it()
+    public async Task A_post_is_bookmarked_on_a_small_phone_and_the_menu_of_the_account_leads_to_it()
     {
         var topic = await ring.TopicAsync("Which tea for a long night?", $"Try **Assam**, brewed for four minutes. {new string('m', 60)}");
         var page = await OpenAsync(
@@ -25,8 +25,10 @@ public sealed partial class BrowserTests
         await page.GetByRole(AriaRole.Button, new() { Name = "Post", Exact = true }).ClickAsync();
         await Assertions.Expect(page.Locator("article.post[data-own]")).ToBeVisibleAsync();
 
-        await page.GetByLabel("Add bookmark").First.ClickAsync();
-        await Assertions.Expect(page.GetByLabel("Remove bookmark")).ToBeFocusedAsync();
+        await ChooseInMenuAsync(page.Locator("article.post").First, "Add bookmark");
+        await Assertions.Expect(page.GetByRole(AriaRole.Img, new() { Name = "Bookmarked" })).ToBeVisibleAsync();
+        await ArriveAsync(page, "/t/");
+        await page.EvaluateAsync("scrollTo(0, 0)");
         await Assertions.Expect(page.Locator(".post-head").First).ToHaveAttributeAsync("data-number", "1");
         await CheckAsync("bookmarked-post");
         await page.Locator(".menu summary").ClickAsync();

@@ -67,6 +67,8 @@ public sealed partial class BrowserTests
         await ann.GotoAsync("/c/general/new");
         await ann.GetByLabel("Title").FillAsync("Our mural");
         await EditorIn(ann).FillAsync("One pixel an hour.");
+        await ann.Locator("#extras summary").ClickAsync();
+        await ann.Locator("#new-drawing summary").ClickAsync();
         await ann.GetByLabel("Kind of topic").SelectOptionAsync("canvas");
         await ann.GetByLabel("Seconds between pixels").FillAsync("soon");
         await ann.GetByRole(AriaRole.Button, new() { Name = "Create topic" }).ClickAsync();

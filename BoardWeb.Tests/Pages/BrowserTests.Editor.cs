@@ -195,7 +195,7 @@ public sealed partial class BrowserTests
         await ShowAsync(page, "editor-minimized", fullPage: false);
         await resume.ClickAsync();
         await Assertions.Expect(EditorIn(page)).ToHaveTextAsync("Begun here, and on");
-        await page.Locator(".post-foot a[href*='quote=']").ClickAsync();
+        await ChooseInMenuAsync(page.Locator("article.post"), "Quote");
         await Assertions.Expect(page.Locator("#carried blockquote")).ToContainTextAsync("blue shed");
         await Assertions.Expect(page.Locator("#reply textarea")).ToHaveValueAsync("");
         await CheckEditorAsync(page, "editor-carried");

@@ -31,6 +31,7 @@ public sealed partial class BrowserTests
         await VisitAsync(page, "/c/general/new");
         await page.GetByLabel("Title").FillAsync("Spring launch");
         await EditorIn(page).FillAsync("The crane costs 30 euro for each boat.");
+        await page.Locator("#extras summary").ClickAsync();
         await page.Locator("#new-event summary").ClickAsync();
         foreach (var (name, value) in new[] { ("Day", $"{year}-05-08"), ("Start", "09:00"), ("End", "11:00"), ("Place", "At the crane") })
             await page.Locator($"[name=Event{name}]").FillAsync(value);

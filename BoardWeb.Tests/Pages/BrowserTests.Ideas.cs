@@ -33,7 +33,7 @@ public sealed partial class BrowserTests
 
         await page.GotoAsync($"/t/{lights}");
         var shared = page.Locator("article.post");
-        await shared.GetByRole(AriaRole.Link, new() { Name = "Edit", Exact = true }).ClickAsync();
+        await ChooseInMenuAsync(shared, "Edit");
         await shared.Locator("[contenteditable=true]").FillAsync("Three lamps are enough.");
         await shared.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
         await Assertions.Expect(shared.Locator(".edited")).ToBeVisibleAsync();

@@ -51,7 +51,7 @@ public sealed partial class BrowserTests
         var more = page.Locator("article.post").GetByRole(AriaRole.Link, new() { Name = "More" });
         var items = page.Locator(".popup :is(a, button)");
         await more.ClickAsync();
-        await Assertions.Expect(items).ToContainTextAsync(["Copy link", "Edit", "Delete…"]);
+        await Assertions.Expect(items).ToContainTextAsync(["Quote", "Copy link", "Edit", "Delete…"]);
         await Assertions.Expect(items.GetByText("Report…")).ToHaveCountAsync(0);
         await Assertions.Expect(items.GetByText("Move…")).ToHaveCountAsync(0);
         await ShowAsync(page, "more");
@@ -61,11 +61,18 @@ public sealed partial class BrowserTests
 
         await page.Keyboard.PressAsync("Enter");
         await page.Locator(".popup form[action^='/bookmarks'] button").ClickAsync();
-        await Assertions.Expect(page.Locator("a.bookmark.remove")).ToHaveCountAsync(1);
+        await Assertions.Expect(page.Locator(".post .bookmark")).ToHaveCountAsync(1);
 
         await page.Context.ClearCookiesAsync();
         await page.ReloadAsync();
         await more.ClickAsync();
-        await Assertions.Expect(items).ToHaveTextAsync(["Copy link", "Open on its own page"]);
+        await Assertions.Expect(items).ToHaveTextAsync(["Quote", "Copy link", "Open on its own page"]);
+    }
+
+    private static async Task ChooseInMenuAsync(ILocator post, string entry)
+    {
+        await post.Page.WaitForLoadStateAsync();
+        await post.Locator(".post-foot > a:last-child").ClickAsync();
+        await post.Page.Locator(".popup.more").GetByText(entry, new() { Exact = true }).ClickAsync();
     }
 }

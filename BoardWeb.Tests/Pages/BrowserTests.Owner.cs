@@ -247,6 +247,7 @@ public sealed partial class BrowserTests
             await EditorIn(page).FillAsync("The boats go into the water in **April**. Please vote by Friday.");
             await page.Locator("details:has(#tags) > summary").ClickAsync();
             await page.Locator("#tags").FillAsync("regatta, spring");
+            await page.Locator("#extras summary").ClickAsync();
             await page.Locator("#new-poll > summary").ClickAsync();
             await page.Locator("#poll-question").FillAsync("Which day?");
             await page.Locator("#poll-choices").FillAsync("Saturday\nSunday");

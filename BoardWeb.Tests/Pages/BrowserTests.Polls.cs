@@ -23,6 +23,7 @@ public sealed partial class BrowserTests
         await VisitAsync(page, "/c/general/new");
         await page.GetByLabel("Title").FillAsync("Which day?");
         await EditorIn(page).FillAsync("```python\ndef day(n=5):  # Friday\n    return \"soon\"\n```\n\n```diff\n-old\n+new\n```");
+        await page.Locator("#extras summary").ClickAsync();
         await page.Locator("#new-poll summary").ClickAsync();
         await page.Locator("#poll-question").FillAsync("When do we meet?");
         await page.Locator("#poll-choices").FillAsync($"Friday\nSaturday\n{new string('m', 60)}");

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Tests.Moderation.Spam;
+using Microsoft.Playwright;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Pages;
@@ -27,6 +28,17 @@ public sealed partial class BrowserTests
                 }
             );
         }
+        await board.Api.CallAsync("PUT words", new { word = "heirloom", effect = "wait" });
+        await board.SendAsync(
+            await board.PersonAsync(),
+            "channels/general/topics",
+            new
+            {
+                title = "Who repairs it?",
+                body = "My heirloom has stopped.",
+                tags,
+            }
+        );
         var rude = await board.ReplyAsync(await board.PersonAsync(), await board.TopicAsync(), "Read the manual.");
         await board.SendAsync(await board.PersonAsync(), $"posts/{rude}/reports", new { reason = "Unfriendly" });
         var page = await OpenAsync(board.Api.Node);
@@ -42,14 +54,15 @@ public sealed partial class BrowserTests
 
         await VisitAsync(page, "/moderation");
         Assert.Equal(0, await page.Locator("main [name=Reason]:visible").CountAsync());
-        Assert.Contains("#rolex", await page.Locator(".with-topic").First.InnerTextAsync(), StringComparison.Ordinal);
+        Assert.Contains("#rolex", await page.Locator(".waiting .with-topic").InnerTextAsync(), StringComparison.Ordinal);
         await page.ClickAsync(".wave summary");
+        await Assertions.Expect(page.Locator(".wave li", new() { HasText = "#rolex" })).ToHaveCountAsync(20);
         await CheckAsync("spam-queue");
         await page.SetViewportSizeAsync(390, 800);
         await CheckAsync("spam-queue-phone");
         await page.ClickAsync(".wave .danger");
         await page.Locator("#done button").WaitForAsync();
-        Assert.Equal(0, await page.Locator(".wave, .waiting").CountAsync());
+        Assert.Contains("heirloom", await page.Locator(".wave, .waiting").InnerTextAsync(), StringComparison.Ordinal);
 
         async Task CheckAsync(string name)
         {

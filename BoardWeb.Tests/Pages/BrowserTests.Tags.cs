@@ -31,9 +31,10 @@ public sealed partial class BrowserTests
         await Assertions.Expect(page.Locator("nav.tags .tag")).ToHaveCountAsync(3);
 
         await bob.PostAsync(Guid.Parse(new Uri(page.Url).Segments[2].TrimEnd('/')), "Try **Assam**, brewed for four minutes.");
-        await page.Locator(".accept-answer").ClickAsync();
+        await ChooseInMenuAsync(page.Locator("article.post").Nth(1), "Accept as answer");
         await Assertions.Expect(page.Locator(".answer")).ToContainTextAsync("Try Assam");
         await Assertions.Expect(page.Locator(".badge.answered")).ToBeVisibleAsync();
+        await ArriveAsync(page, "/t/");
         await page.EvaluateAsync("scrollTo(0, 0)"); // axe takes a link that has scrolled half under the title for a small one
         await CheckAsync("answer");
         await VisitAsync(page, "/tag/tea");

@@ -64,13 +64,14 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await ann.GetByRole(AriaRole.Button, new() { Name = "Post", Exact = true }).ClickAsync();
         await Assertions.Expect(bob.Locator("article.post")).ToHaveCountAsync(3);
         await Assertions.Expect(bob.Locator("article.post").Last.Locator(".replies-to")).ToContainTextAsync("Bob");
-        // One click adds a reaction, and another one takes it back.
+        // A click on a reaction takes it back.
         var like = ann.Locator("article.post").First.Locator("[data-react=like]");
-        await like.ClickAsync();
+        await ann.Locator("article.post .choose").First.ClickAsync();
+        await ann.Locator(".popup [value=like]").ClickAsync();
         await Assertions.Expect(bob.Locator("article.post").First.Locator("[data-react=like]")).ToContainTextAsync("1");
         await Assertions.Expect(like).ToContainTextAsync("1");
         await like.ClickAsync();
-        await Assertions.Expect(bob.Locator("article.post").First.Locator("[data-react=like]")).Not.ToContainTextAsync("1");
+        await Assertions.Expect(bob.Locator("article.post").First.Locator("[data-react=like]")).ToHaveCountAsync(0);
         await ShowAsync(bob, "topic");
         await bob.GotoAsync(ring.B.Url + "/c/general");
         await ShowAsync(bob, "channel");
@@ -531,7 +532,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await text.PressSequentiallyAsync("Indeed.");
         await text.PressAsync("Control+Enter");
         var own = page.Locator("article.post").Nth(1);
-        await own.GetByRole(AriaRole.Link, new() { Name = "Edit", Exact = true }).ClickAsync();
+        await ChooseInMenuAsync(own, "Edit");
         await own.GetByLabel("Edit post").FillAsync("Not quite.");
         await own.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
         await Assertions.Expect(page.Locator("article.post .prose").Last).ToHaveTextAsync("Not quite.");
@@ -573,14 +574,14 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await page.SetViewportSizeAsync(320, 640);
         await page.GotoAsync("/");
         await Assertions.Expect(page.Locator("#topics[data-connected=yes]")).ToBeVisibleAsync();
-        const string places = "JSON.stringify([...document.querySelectorAll('.tabs a:not(.next), #topics')].map(e => e.getClientRects()))";
+        const string places = "JSON.stringify([...document.querySelectorAll('.tabs > :not(.next), #topics')].map(e => e.getClientRects()))";
         var before = await page.EvaluateAsync<string>(places);
         for (var i = 0; i < 2; i++)
             await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"more news {i}" });
         await Assertions.Expect(page.Locator($"#t-{topic} .unread")).ToContainTextAsync("2 new");
         foreach (var part in new[] { ".tabs .number", "#next-unread", ".side .number" })
             await Assertions.Expect(page.Locator(part).First).ToBeVisibleAsync();
-        foreach (var part in new[] { ".brand span", ".tabs [href='/people']", "#next-unread", ".faces" })
+        foreach (var part in new[] { ".brand span", ".tabs summary", "#next-unread", ".topics .when" })
             await Assertions.Expect(page.Locator(part).First).ToBeInViewportAsync(new() { Ratio = 0.99f });
         await ShowAsync(page, "live-unread", fullPage: false);
         Assert.Equal(before, await page.EvaluateAsync<string>(places));
@@ -906,7 +907,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "zwei" });
         await Assertions.Expect(page.Locator("#arrived button")).ToHaveTextAsync("2 neue Beiträge");
         await Assertions
-            .Expect(page.Locator("article.post").Last.GetByRole(AriaRole.Link, new() { Name = "Zitieren" }))
+            .Expect(page.Locator("article.post").Last.GetByRole(AriaRole.Link, new() { Name = "Antworten" }))
             .ToBeAttachedAsync();
         AssertNoFaults(except: "status of 404");
     }

@@ -245,6 +245,7 @@ public sealed class PageTests(MariaDbStage ring)
         using var reader = new PlainBrowser(ring.A.Url);
         await reader.SignUpAsync($"Quotes {Unique()}");
         await reader.GoAsync($"/t/{topic}");
+        await reader.FollowAsync(".post-foot > a:last-child");
         var form = await reader.FollowAsync("article.post .post-foot > a[href*=quote]");
         var source = form.QuerySelector("article.post .when")!.GetAttribute("href");
         Assert.Equal($"> [**administrator**]({source}):\n> One line\n> and *another*\n\n", form.QuerySelector("#body")!.TextContent);

@@ -11,7 +11,11 @@ namespace Connect.BoardWeb.Pages;
 
 /// <summary>The first steps for the administrator of a new board.</summary>
 /// <param name="All">Each with its page, a description, and whether it is done.</param>
-public sealed record FirstSteps(IReadOnlyList<(string Address, string Text, bool IsDone)> All);
+public sealed record FirstSteps(IReadOnlyList<(string Address, string Text, bool IsDone)> All)
+{
+    /// <summary>So many open steps are shown. The others are folded.</summary>
+    public const int Shown = 3;
+}
 
 /// <summary>Finds out which of the <see cref="FirstSteps"/> work.</summary>
 public sealed class FirstStepChecks(

@@ -44,10 +44,13 @@ public enum PageSlot
     /// <summary>Rows in the last card of the settings of the board.</summary>
     BoardSettings,
 
-    /// <summary>Among the views of the board. <c>ViewData["Tab"]</c> is the path of the current one.</summary>
+    /// <summary>Links in the menu of the board's views. <c>ViewData["Tab"]</c> is the path of the current one.</summary>
     Tabs,
 
     /// <summary>Fields of the form for a new topic, which drafts keep. The model is an <see cref="IFormCollection"/> of values.</summary>
+    BelowNewTopic,
+
+    /// <summary>The same for an entry in the menu of that form: a <c>details</c> element that is open while it is used.</summary>
     NewTopic,
     Pools,
 

@@ -240,6 +240,7 @@ public sealed class SpamTests(SpamBoard board)
         var undone = await moderator.SendAsync("#done");
         Assert.Equal(published, await PublicAmongAsync(posts));
         Assert.Equal(accounts + 1, WaveOf(undone, posts[0]).QuerySelectorAll("li").Length);
+        Assert.DoesNotContain(posts, post => undone.QuerySelector($"#p-{post}") is not null);
     }
 
     private static IElement WaveOf(IDocument queue, Guid post) => queue.QuerySelector($".wave input[value='{post}']")!.Closest("form")!;

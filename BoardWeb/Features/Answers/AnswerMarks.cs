@@ -4,6 +4,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Code;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -47,8 +48,6 @@ internal sealed class AnswerMarks(
 
     /// <summary>The maximum number of cached answers, about 2 KB each.</summary>
     private const int MaxKnown = 2000;
-
-    private const string QuestionMarks = "?？؟";
 
     private readonly Cache<(Guid Topic, Guid Post), (Guid Author, AnswerPreview Preview)?> _previews = new(MaxKnown, versions, (key, _) =>
         directory.VersionOf(key.Topic)
@@ -105,11 +104,11 @@ internal sealed class AnswerMarks(
             ? new(post.Address, post.Author, post.Editor?.By, PostHeadings.BelowTitle(post.Html), null)
             : new(post.Address, post.Author, post.Editor?.By, null, UserText.Cut(Excerpt.PlainText(post.ShownBody), MaxBeginning));
 
-    /// <summary>Only somebody who asks gets a button at each reply. In other topics, and for moderators, it is on the page of the
-    /// post.</summary>
+    /// <summary>Only somebody who asks for support gets a button at each reply. In other channels, and for moderators, it is in the menu
+    /// of the post.</summary>
     private async Task<bool> AsksAsync(Guid id, ClaimsPrincipal reader, CancellationToken cancel) =>
         await topics.FindToWriteAsync(id, reader, cancel) is { } topic
-        && topic.Title.AsSpan().ContainsAny(QuestionMarks)
+        && await services.GetRequiredService<ChannelReader>().FindAsync(topic.Channel, reader, cancel) is { Extra.IsForQuestions: true }
         && AnswerWriter.WhyNot(topic, reader) is null
         && await locks.WhyTopicIsFixedAsync(topic, reader, cancel) is null;
 

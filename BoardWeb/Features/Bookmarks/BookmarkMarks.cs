@@ -22,18 +22,12 @@ public sealed class BookmarkMarks(BookmarkTable table, ChangeFeed feed) : IPostP
         SizeOf = posts => 300 + (32 * posts.Count),
     };
 
-    /// <summary>board.js posts to the address in data-send, and shows the changed post. Without scripts, the link leads to a
-    /// form.</summary>
     public void AddToFoot(HtmlBuilder html, PostView post)
     {
-        if (post.IsHeld)
+        if (post.DetailOf<Bookmarked>() is null)
             return;
-        var (action, label) = post.DetailOf<Bookmarked>() is null ? ("add", T["Bookmarks.Add"]) : ("remove", T["Bookmarks.Remove"]);
-        html.Add($"<a class=\"bookmark {action}\" rel=\"nofollow\" href=\"/p/{post.Id}#bookmark\" title=\"{label}\" ");
-        html.Add($"aria-label=\"{label}\" data-send=\"/bookmarks?handler={action}&amp;post={post.Id}");
-        html.Add($"&amp;back=%2Ft%2F{post.Topic}%3Fat%3D{post.Id}%23p-{post.Id}\">");
-        html.Add($"<svg viewBox=\"0 0 24 24\" width=\"18\" height=\"18\" ");
-        html.Add($"aria-hidden=\"true\"><path d=\"M6 3.5h12v17l-6-4.5-6 4.5z\"></path></svg></a>");
+        html.Add($"<svg class=\"bookmark\" viewBox=\"0 0 24 24\" width=\"18\" height=\"18\" role=\"img\">");
+        html.Add($"<title>{T["Bookmarks.Mark"]}</title><path d=\"M6 3.5h12v17l-6-4.5-6 4.5z\"></path></svg>");
     }
 
     public async ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadOwnAsync(

@@ -21,6 +21,7 @@ public sealed class IdeaChannels(DecisionWriter decisions, WriteBatcher writes)
     public static readonly ChannelKind Support = new("support", "list", IdeaKinds.Step)
     {
         Views = isSignedIn => ViewsOf(Idea.NameOf(IdeaKinds.Open), [IdeaKinds.InProgress, IdeaKinds.Waiting], isSignedIn),
+        IsForQuestions = true,
     };
 
     public static bool Is(string? kind) => kind == Ideas.Name || kind == Support.Name;

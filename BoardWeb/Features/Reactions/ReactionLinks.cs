@@ -13,25 +13,16 @@ internal static class ReactionLinks
 
     public static void AddTo(HtmlBuilder html, PostView post)
     {
-        var (usual, hasUsual) = (ReactionKind.All[0], false);
-        var isOpen = !post.IsHeld && post.DetailOf<ClosedPost>() is not { IsArchived: true };
         html.Add($"<span class=\"reactions\">");
         foreach (var (kind, people) in post.Details.Count == 0 ? [] : post.Details.OfType<ReactionCount>())
-        {
-            Begin("reaction", kind).Add($" <span class=\"sr\">{T["Reaction." + kind.Name]}: </span>{people}</a>");
-            hasUsual |= kind == usual;
-        }
-        if (isOpen && !hasUsual)
-            Begin("reaction add", usual).Add($"<span class=\"sr\"> {T["Reaction." + usual.Name]}</span></a>");
-        if (isOpen)
+            html.Add($"<a class=\"reaction\" rel=\"nofollow\" href=\"/p/{post.Id}#react\" data-react=\"{kind.Name}\" ")
+                .Add($"data-send=\"?handler=react&amp;toggle={kind.Name}\">{kind.Sign}")
+                .Add($" <span class=\"sr\">{T["Reaction." + kind.Name]}: </span>{people}</a>");
+        if (!post.IsHeld && post.DetailOf<ClosedPost>() is not { IsArchived: true })
             html.Add($"<a class=\"choose\" rel=\"nofollow\" href=\"/p/{post.Id}#react\" data-script=\"/js/reactions.js\">")
                 .Add($"{Face}<span>{T["React"]}</span></a>");
-        if (post.DetailOf<ReactionCount>() is not null && T["WhoReacted"] is var who)
-            html.Add($"<a class=\"who\" href=\"/p/{post.Id}/reactions\" rel=\"nofollow\" aria-label=\"{who}\" title=\"{who}\">…</a>");
+        if (post.DetailOf<ReactionCount>() is not null)
+            html.Add($"<a class=\"who\" href=\"/p/{post.Id}/reactions\" rel=\"nofollow\" data-more>{T["WhoReacted"]}</a>");
         html.Add($"</span>");
-
-        HtmlBuilder Begin(string style, ReactionKind kind) =>
-            html.Add($"<a class=\"{style}\" rel=\"nofollow\" href=\"/p/{post.Id}#react\" data-react=\"{kind.Name}\" ")
-                .Add($"data-send=\"?handler=react&amp;toggle={kind.Name}\">{kind.Sign}");
     }
 }

@@ -8,10 +8,10 @@ const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (docum
 
 /**
  * Has board.js send the choice and show the changed post.
- * @param {HTMLButtonElement} choice
+ * @param {{ name: string, value: string }} choice
  * @param {HTMLAnchorElement} opener
  */
-function send({ name, value }, opener) {
+export function send({ name, value }, opener) {
   const link = Object.assign(document.createElement('a'), { href: opener.href, hidden: true });
   link.dataset.send = `?handler=react&${name}=${value}`;
   opener.after(link);

@@ -29,7 +29,7 @@ internal sealed class TagsFeature : Feature
         AddTopicDetail<IReadOnlyList<string>>(services, TagWriter.Field, details =>
             [.. details.OfType<TagsOfTopic>().SelectMany(tags => tags.Names.Items, (_, name) => name.Text)]
         );
-        services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Tags/_NewTags.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.BelowNewTopic, "/Features/Tags/_NewTags.cshtml"));
         services.AddSingleton(
             new PagePart(PageSlot.AboveThePosts, "/Features/Tags/_TagsOfTopic.cshtml")
             {

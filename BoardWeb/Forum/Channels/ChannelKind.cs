@@ -12,6 +12,9 @@ public sealed record ChannelKind(string Name, string Page, int Step)
     /// <summary>It shows local times, so the forms of a channel ask for its time zone.</summary>
     public bool UsesTimeZone { get; init; }
 
+    /// <summary>Its topics ask for an answer.</summary>
+    public bool IsForQuestions { get; init; }
+
     /// <summary>The tabs of the channel, by whether the reader is signed in. Its page gets their names as <c>view</c>.</summary>
     public Func<bool, IEnumerable<(string? Name, string Title)>> Views { get; init; } =
         _ => [(null, T["ChannelTab." + Name]), (Latest, T["ChannelTopics"])];

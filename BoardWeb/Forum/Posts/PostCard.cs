@@ -113,7 +113,9 @@ internal readonly record struct PostCard(PostView Post, string Text, string Belo
         {
             html.Add($"<a rel=\"nofollow\" href=\"/t/{topic}?end=1&amp;reply={id}#reply\" data-reply=\"{id}\" data-author=\"{author}\">");
             html.Add($"{T.Markup("ReplyTo", author)}</a> ");
-            html.Add($"<a rel=\"nofollow\" href=\"/t/{topic}?end=1&amp;quote={id}#reply\">{T.Markup("QuoteOf", Post.Writer)}</a>");
+            // In a topic, links with data-more show only in the menu (js/more.js).
+            html.Add($"<a rel=\"nofollow\" href=\"/t/{topic}?end=1&amp;quote={id}#reply\" data-more=\"{T["Quote"]}\">");
+            html.Add($"{T.Markup("QuoteOf", Post.Writer)}</a>");
         }
         html.Add($"<a rel=\"nofollow\" href=\"/p/{id}\">{T.Markup("MoreOf", author)}</a></footer>");
     }

@@ -30,9 +30,6 @@ public sealed class ModerationModel(
     /// <summary>The maximum number of listed people that wait for approval.</summary>
     private const int MaxNewPeople = 200;
 
-    /// <summary>So many held posts of a wave are also shown whole. All of them would push other posts out of the queue.</summary>
-    private const int ShownOfWave = 2;
-
     /// <summary>The length of a text in the list of a wave, in characters.</summary>
     private const int BeginningLength = 1000;
 
@@ -88,7 +85,8 @@ public sealed class ModerationModel(
         Waiting = await approvals.ListAsync(User, cancel);
         if (Waiting.Count > 0)
             Waves = await HttpContext.RequestServices.GetRequiredService<Waves>().FindAsync(User, cancel);
-        List<Guid> folded = [.. Waves.SelectMany(wave => wave.Held.Skip(ShownOfWave))];
+        // They are listed only in their wave, and leave room in the queue for other posts.
+        List<Guid> folded = [.. Waves.SelectMany(wave => wave.Held)];
         if (folded.Count > 0)
             Waiting = await approvals.ListAsync(User, cancel, folded);
         var open = (await reports.OpenAsync(User, cancel)).GroupBy(r => r.Post).ToList();

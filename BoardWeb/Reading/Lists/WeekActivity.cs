@@ -11,66 +11,38 @@ namespace Connect.BoardWeb.Reading.Lists;
 /// <param name="Posts">The number of their posts that everybody can see.</param>
 public sealed record ActivePerson(Guid Id, int Posts);
 
-/// <summary>The busiest topics and people of the last seven days, among the <see cref="LatestPosts"/>.</summary>
-public sealed class WeekActivity(TopicReader topics, TopicDirectory directory, ChangeFeed feed, TimeProvider time)
+/// <summary>The busiest people of the last seven days, among the <see cref="LatestPosts"/>.</summary>
+public sealed class WeekActivity(TopicDirectory directory, ChangeFeed feed, TimeProvider time)
 {
-    /// <summary>The number of popular topics.</summary>
-    public const int ShownTopics = 5;
-
     /// <summary>The number of active people.</summary>
     public const int ShownPeople = 60;
 
     private static readonly TimeSpan Period = TimeSpan.FromDays(7);
 
     /// <summary>By the start of the period, a whole hour. Counting takes milliseconds, so new posts count only once a second.</summary>
-    private readonly Cache<Guid, Count> _counts = new(1, feed.Versions, (_, _) =>
+    private readonly Cache<Guid, List<ActivePerson>> _counts = new(1, feed.Versions, (_, _) =>
         Math.Max(feed.Versions.Of(CoreTables.Decision), Math.Min(feed.Versions.Of(CoreTables.Post), feed.SteppedAt))
     );
 
-    /// <summary>The topics in which most people posted, without hidden ones.</summary>
-    public async Task<IReadOnlyList<TopicView>> PopularTopicsAsync(Viewer viewer, CancellationToken cancel)
-    {
-        var (table, all) = (directory.Known, (await CountAsync(cancel)).Topics);
-        var seen = all.Where(id => table.ListedEntryOf(id) is { Hidden: false, HeldFor: null } topic && table.Shows(viewer, topic));
-        return await topics.FindAsync([.. seen.Take(ShownTopics)], viewer, cancel);
-    }
-
     /// <summary>Who posted most, at most <see cref="ShownPeople"/>.</summary>
-    public async Task<IReadOnlyList<ActivePerson>> PeopleAsync(CancellationToken cancel) => (await CountAsync(cancel)).People.Value;
-
-    private async Task<Count> CountAsync(CancellationToken cancel)
+    public async Task<IReadOnlyList<ActivePerson>> PeopleAsync(CancellationToken cancel)
     {
         var (table, start) = (await directory.CurrentAsync(cancel), time.GetUtcNow() - Period);
         var since = Uuid7.LowestAt(start.AddTicks(-(start.Ticks % TimeSpan.TicksPerHour)));
-        return await _counts.GetAsync(since, () => Task.FromResult(CountOf(table, since)), cancel);
+        return await _counts.GetAsync(since, () => Task.FromResult(MostActive(table, since)), cancel);
     }
 
-    private Count CountOf(TopicTable table, Guid since)
-    {
-        var authors = directory
-            .Posts.Public(LatestPosts.MaxPosts, since)
-            .ToLookup(p => p.Topic, p => p.Author)
-            .Where(topic => table.ChannelOf(topic.Key) != Conversations.Channel)
-            .ToList();
-        var busiest = authors
-            .Select(topic => (People: topic.Distinct().Count(), Posts: topic.Count(), Topic: topic.Key))
-            .Where(t => t.People > 1)
-            .OrderDescending();
-        return new([.. busiest.Select(t => t.Topic)], new(MostActive));
-
-        List<ActivePerson> MostActive() =>
-            [
-                .. authors
-                    .Where(topic => table.IsSeenBy(Viewer.Guest, topic.Key))
-                    .SelectMany(topic => topic)
-                    .CountBy(author => author)
-                    .Select(a => new ActivePerson(a.Key, a.Value))
-                    .OrderByDescending(a => a.Posts)
-                    .ThenBy(a => a.Id)
-                    .Take(ShownPeople),
-            ];
-    }
-
-    /// <param name="People">Few pages need them.</param>
-    private sealed record Count(IReadOnlyList<Guid> Topics, Lazy<List<ActivePerson>> People);
+    private List<ActivePerson> MostActive(TopicTable table, Guid since) =>
+        [
+            .. directory
+                .Posts.Public(LatestPosts.MaxPosts, since)
+                .ToLookup(p => p.Topic, p => p.Author)
+                .Where(topic => table.ChannelOf(topic.Key) != Conversations.Channel && table.IsSeenBy(Viewer.Guest, topic.Key))
+                .SelectMany(topic => topic)
+                .CountBy(author => author)
+                .Select(a => new ActivePerson(a.Key, a.Value))
+                .OrderByDescending(a => a.Posts)
+                .ThenBy(a => a.Id)
+                .Take(ShownPeople),
+        ];
 }

@@ -291,13 +291,15 @@ const reload = img => { img.src = `${img.src.split('?')[0]}?${Date.now()}`; };
 setInterval(() => document.hidden || document.querySelectorAll('img.drawing').forEach(reload), 10000);
 setInterval(() => document.querySelectorAll('time.ago').forEach(time => showAge(time, new Date(time.dateTime))), 30000);
 addEventListener('load', () => navigator.serviceWorker?.register('/worker.js').catch(() => { /* not allowed in this browser */ }));
-// A click beside the open menu closes it, and so does Escape.
-const menu = document.querySelector('details.menu');
-document.addEventListener('click', event => { if (menu && !menu.contains(event.target)) menu.open = false; });
-menu?.addEventListener('keydown', event => {
+// A click beside an open menu closes it, and so does Escape.
+const openMenus = () => document.querySelectorAll(':is(.menu, .dropdown)[open]');
+document.addEventListener('click', event => openMenus().forEach(menu => { menu.open = menu.contains(event.target); }));
+document.addEventListener('keydown', event => {
   if (event.key !== 'Escape') return;
-  menu.open = false;
-  menu.firstElementChild.focus();
+  for (const menu of openMenus()) {
+    menu.open = false;
+    menu.firstElementChild.focus();
+  }
 });
 document.querySelectorAll('main form').forEach(preventDoubleSubmit);
 requests.then(loaded => loaded?.watchForms());

@@ -21,24 +21,13 @@ async function copy(button) {
   button.textContent = button.dataset.copied ?? '';
 }
 
-/** @returns {NodeListOf<HTMLDetailsElement>} */
-const openMenus = () => document.querySelectorAll('details.dropdown[open]');
-
 document.addEventListener('click', event => {
   const target = /** @type {HTMLElement} */ (event.target);
-  for (const menu of openMenus()) menu.open = menu.contains(target);
   if (target.dataset.copied) void copy(target);
   if ('prints' in target.dataset) print();
   // A checkbox with data-selects="NAME" checks all those with this name.
   if (target instanceof HTMLInputElement && target.dataset.selects) {
     for (const box of document.getElementsByName(target.dataset.selects)) /** @type {HTMLInputElement} */ (box).checked = target.checked;
-  }
-});
-document.addEventListener('keydown', event => {
-  if (event.key !== 'Escape') return;
-  for (const menu of openMenus()) {
-    menu.open = false;
-    menu.querySelector('summary')?.focus();
   }
 });
 addEventListener('hashchange', openNamedForm);

@@ -30,7 +30,7 @@ function move(by) {
 
 function reply() {
   const post = document.activeElement?.closest('article.post');
-  (post?.querySelector('a[data-reply]') ?? document.querySelector('.head a[data-reply]'))?.click();
+  (post?.querySelector('a[data-reply]') ?? document.querySelector('#reply .answering a'))?.click();
 }
 
 // A link below the selected post, not one in its text.
@@ -50,6 +50,11 @@ function quote() {
   const button = document.querySelector('.quote-this:not([hidden])');
   if (button) button.click();
   else write('a[href*="quote="]');
+}
+
+function like() {
+  const link = linkOf('.choose');
+  if (link) import(link.dataset.script).then(({ send }) => send({ name: 'toggle', value: 'like' }, link));
 }
 
 function search() {
@@ -85,7 +90,7 @@ const actions = {
   c: () => go(document.getElementById('new-topic')?.href),
   r: reply,
   q: quote,
-  l: () => linkOf('[data-react=like]')?.click(),
+  l: like,
   e: () => write('a[href$="#edit"]'), // see compose.js
   '/': search,
   u: unread,

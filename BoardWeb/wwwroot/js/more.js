@@ -43,15 +43,18 @@ export async function show(more) {
   if (!parts.length || !more.isConnected) throw new Error('The page has no menu.');
   const menu = Object.assign(document.createElement('div'), { className: 'more', role: 'group', ariaLabel: more.textContent });
   menu.append(...[...parts].map(part => itemOf(/** @type {HTMLElement} */ (part), more.pathname)));
+  // The page edits and quotes in place, with links that it does not show.
+  for (const selector of ['a[href$="#edit"]', 'a[href*="quote="]']) {
+    const inPlace = /** @type {HTMLElement | null | undefined} */ (more.parentElement?.querySelector(selector));
+    if (inPlace)
+      menu.querySelector(selector)?.addEventListener('click', event => {
+        event.preventDefault();
+        menu.hidePopover();
+        inPlace.click();
+      });
+  }
+  menu.prepend(...menu.querySelectorAll('a[href*="quote="]'));
   const items = /** @type {HTMLElement[]} */ ([...menu.querySelectorAll('a, button')]);
-  // The author edits in place.
-  const edit = more.parentElement?.querySelector('a[href$="#edit"]');
-  if (edit instanceof HTMLElement)
-    menu.querySelector('a[href$="#edit"]')?.addEventListener('click', event => {
-      event.preventDefault();
-      menu.hidePopover();
-      edit.click();
-    });
   menu.addEventListener('keydown', event => {
     const by = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     if (by) items.at((items.indexOf(/** @type {HTMLElement} */ (event.target)) + by) % items.length)?.focus();

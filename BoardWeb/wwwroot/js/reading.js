@@ -57,7 +57,7 @@ async function report() {
   const key = document.querySelector('[name=__RequestVerificationToken]');
   const body = new URLSearchParams({ Topic: topic, Post: read, [key.name]: key.value });
   // Members who may only read have no levels, and cannot post anything.
-  const answer = await (document.querySelector('.attention')
+  const answer = await (document.getElementById('attention')
     ? request('/write/read', { method: 'POST', body, keepalive: true, attempts: 3 })
     : request(`/t/${topic}?read=${read}`, { keepalive: true })).catch(() => null);
   // A busy board is asked again only when the reader moves or leaves.
@@ -126,6 +126,14 @@ timeline?.addEventListener('click', event => {
 document.getElementById('date')?.form.addEventListener('submit', event => {
   event.preventDefault();
   goTo(new Date(`${event.target.elements.date.value}T00:00`));
+});
+
+// The browser would stop at the end of the posts that are loaded.
+addEventListener('keydown', event => {
+  const link = document.querySelector({ End: '#later :last-child', Home: '#earlier a' }[event.key]);
+  if (!link || event.shiftKey || event.altKey || event.target.closest('form, dialog, .player, .popup')) return;
+  event.preventDefault();
+  link.click();
 });
 
 // Goes to the first post from this time on. Ids begin with their time (Uuid7.LowestAt).

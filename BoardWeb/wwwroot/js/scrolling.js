@@ -79,6 +79,9 @@ function inPlace(change) {
 
 // --- Posts come and go -------------------------------------------------------------------------------------------------------
 
+// After a print, all posts stay. Phones do not wait in print(), and people print again with other settings.
+let keepsAll = false;
+
 /** @param {Side} side */
 const edgeOf = side => shown().at(side === 'later' ? -1 : 0);
 
@@ -116,7 +119,7 @@ const isInUse = post =>
 /** Removes the posts that are furthest from the screen. */
 function unload() {
   const all = shown();
-  if (all.length <= maxPosts || mustWait()) return;
+  if (all.length <= maxPosts || mustWait() || keepsAll) return;
   /** @type {Record<Side, Element[]>} */
   const leaving = { earlier: [], later: [] };
   /** @type {(post: Element, side: Side) => number} */
@@ -199,6 +202,31 @@ document.addEventListener('click', event => {
   if (!link || failures[side] || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   void load(side);
+});
+
+// --- Printing ----------------------------------------------------------------------------------------------------------------
+
+// If a page fails so often, the printout says that it is only a part.
+const maxPrintFailures = 3;
+
+/** Loads all posts, and prints them. board.js calls it for the link in the timeline. */
+export async function show() {
+  if (posts.ariaBusy) return;
+  keepsAll = true;
+  posts.ariaBusy = 'true';
+  for (const side of sides) {
+    failures[side] = 0;
+    while (document.getElementById(side) && edgeOf(side) && failures[side] < maxPrintFailures)
+      await (loading.has(side) ? sleep(restsAfter) : load(side));
+  }
+  posts.ariaBusy = null;
+  print();
+}
+
+addEventListener('keydown', event => {
+  if (event.key !== 'p' || !(event.ctrlKey || event.metaKey) || !document.querySelector('#earlier, #later')) return;
+  event.preventDefault();
+  void show();
 });
 
 // --- The address -------------------------------------------------------------------------------------------------------------
