@@ -23,6 +23,7 @@ using Connect.BoardWeb.Publishing.Moves;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Live;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Web;
 using Connect.Node.Tables;
@@ -104,6 +105,8 @@ internal static class CoreServices
             .AddSingleton<PostDeletion>()
             .AddSingleton<Withdrawals>();
         services.AddNotifications();
+        services.AddProjection<UnreadMarks>().AddSingleton<UnreadMarkWriter>();
+        services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Pages/Forum/_MarkUnread.cshtml"));
         services.AddSingleton<LiveStreams>().AddSingleton<StreamPositions>();
         services.AddProjection<ArrivalWatch>().AddProjection<AccessWatch>();
         services.AddPresence();

@@ -1,5 +1,7 @@
 using Connect.BoardWeb.Languages;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Reading;
+using Connect.BoardWeb.Tests.Stage;
 using Microsoft.Playwright;
 using Xunit;
 
@@ -91,6 +93,24 @@ public sealed partial class BrowserTests
             if (hasScripts)
                 Assert.Empty(await BarriersAsync(page, Wcag));
         }
+    }
+
+    [Fact]
+    public async Task A_topic_that_is_marked_unread_from_a_post_stays_so_until_the_reader_returns()
+    {
+        using var ann = await Reader.NewAsync(ring);
+        var (topic, posts) = await FilledTopicAsync(ring, 3);
+        var page = await OpenAsReaderAsync(ann, new());
+        await using var context = page.Context;
+        await VisitAsync(page, $"/t/{topic}");
+        await Wait.UntilAsync(async () => await ann.FirstUnreadAsync(topic) is null, "all is read");
+        await ChooseInMenuAsync(page.Locator($"#p-{posts[1]}"), "Mark unread from here");
+        await Assertions.Expect(page.Locator($"#t-{topic} .unread")).ToContainTextAsync("2 new");
+        await ring.A.Service<ReadMarks>().SaveWaitingAsync();
+        Assert.Equal(posts[1], await ann.FirstUnreadAsync(topic));
+        await page.Locator($"#t-{topic} .title").ClickAsync();
+        await Wait.UntilAsync(async () => await ann.FirstUnreadAsync(topic) is null, "all is read again");
+        AssertNoFaults();
     }
 
     [Fact]

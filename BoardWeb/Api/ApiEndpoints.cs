@@ -39,6 +39,7 @@ public static class ApiEndpoints
         api.MapWords();
         api.MapApprovals();
         api.MapNotifications();
+        api.MapUnread();
         api.MapPresence();
         api.MapFiles();
         api.MapArchive();

@@ -111,7 +111,7 @@ internal static class NotificationEndpoints
             .WithSummary("Set your notification level for a topic: follow, normal or mute");
         own.MapPut("/topics/{id:guid}/read", MarkTopic)
             .Changes<NotificationsChanged>(404, 422)
-            .WithSummary("Mark a topic as read up to a post; it cannot be marked as unread again");
+            .WithSummary("Mark a topic as read up to a post");
         api.MapGet("/channels/{slug}/attention", GetChannelLevel)
             .Returns<ChannelLevelItem>(404)
             .WithSummary("Get your notification level for a channel");

@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Publishing;
 /// Takes the readers of moved posts along: followers follow the new place, and what they have read stays read. No index finds the readers
 /// of a topic, because each page view would have to write it. So this goes through all accounts.
 /// </summary>
-public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, ReadMarks waiting)
+public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, ReadMarks waiting, UnreadMarks unreadAgain)
 {
     /// <summary>The number of accounts in one query. They need up to twice as many rows in one transaction.</summary>
     private const int AtOnce = 1000;
@@ -43,7 +43,8 @@ public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, Re
         var move = new Move(from, existing, target, moved);
         for (var last = Guid.Empty; await database.ReadAsync(c => AccountsAfter(c, last), cancel) is [.., var end] some; last = Ids.Of(end))
         {
-            var (marks, levels) = await database.ReadAsync(c => (MarksOf(c, some, move), LevelsOf(c, some, move)), cancel);
+            var limits = await LimitsAsync(some, from.Id, cancel);
+            var (marks, levels) = await database.ReadAsync(c => (MarksOf(c, some, move, limits), LevelsOf(c, some, move)), cancel);
             if (marks.Count + levels.Count == 0)
                 continue;
             var subject = existing is null ? target : MovedMarks.SubjectOf(target);
@@ -65,8 +66,23 @@ public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, Re
             .Query<byte[]>($"SELECT id FROM account WHERE id > @last ORDER BY id LIMIT {AtOnce}", new { last = Ids.Bytes(last) })
             .AsList();
 
+    /// <summary>For those who have marked the topic as unread, the id after which its posts are.</summary>
+    private async Task<Dictionary<Guid, Guid>> LimitsAsync(List<byte[]> accounts, Guid topic, CancellationToken cancel)
+    {
+        var limits = new Dictionary<Guid, Guid>();
+        foreach (var account in accounts.Select(Ids.Of))
+            if ((await unreadAgain.OfAsync(account, cancel)).TryGetValue(topic, out var upTo))
+                limits[account] = upTo;
+        return limits;
+    }
+
     /// <summary>For each reader, the new id of the last moved post before the first unread one.</summary>
-    private static List<(Guid Account, Guid UpTo)> MarksOf(DbConnection connection, List<byte[]> accounts, Move move)
+    private static List<(Guid Account, Guid UpTo)> MarksOf(
+        DbConnection connection,
+        List<byte[]> accounts,
+        Move move,
+        Dictionary<Guid, Guid> limits
+    )
     {
         var ofMoved = MovedMarks.SubjectOf(move.From.Id);
         Guid[] subjects = [move.From.Id, move.From.Channel, ofMoved];
@@ -77,10 +93,11 @@ public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, Re
         return
         [
             .. from marks in rows.GroupBy(r => Ids.Of(r.Account), r => (IsOfMoved: Ids.Of(r.Subject) == ofMoved, UpTo: Ids.Of(r.UpTo)))
+            let limit = limits.GetValueOrDefault(marks.Key, Guid.AllBitsSet)
             let read = move
                 .Posts.TakeWhile(p =>
                     p.Post.AuthorId == marks.Key
-                    || marks.Any(m => p.Post.Id <= m.UpTo && (!m.IsOfMoved || p.Post.Origin == ImportedRow.Origin))
+                    || (p.Post.Id <= limit && marks.Any(m => p.Post.Id <= m.UpTo && (!m.IsOfMoved || p.Post.Origin == ImportedRow.Origin)))
                 )
                 .LastOrDefault()
             where read.Post is not null

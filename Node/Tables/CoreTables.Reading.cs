@@ -22,6 +22,21 @@ public static partial class CoreTables
         Grants = Table.Never,
     };
 
+    public static readonly Table UnreadMark = new()
+    {
+        Name = "unread_mark",
+        Step = 26,
+        Columns = [Id("account_id"), Id("topic_id"), Id("up_to").OrNull()],
+        Key = ["account_id", "topic_id"],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id"],
+        Grants = Table.Never,
+    };
+
     public static readonly Table Attention = new()
     {
         Name = "attention",

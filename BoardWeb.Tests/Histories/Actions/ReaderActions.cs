@@ -37,6 +37,14 @@ internal static class ReaderActions
         return s.SendAsync(who, call, ("upTo", post.Id));
     }
 
+    [Action(2, Needs.Nothing)]
+    public static Task MarkAsUnread(Scene s)
+    {
+        var (post, who) = AnyReader(s);
+        s.Changes("/unread", $"/api/v1/channels/{post.Topic.Channel?.Slug ?? "general"}/unread");
+        return s.SendAsync(who, s.Either($"PUT /api/v1/posts/{post.Id}/unread", $"POST /unread?handler=from&post={post.Id}"));
+    }
+
     [Action(5, Needs.Nothing)]
     public static Task ChooseLevel(Scene s)
     {

@@ -41,7 +41,7 @@ internal sealed partial class VisibleRows
         ("invitation", (v, row) => If(v._sight.Moderates, row)),
         ("invitation_mail invitation_text", (v, row) => If(v._sight.Administers, row)),
         ("sign_up_answer", (v, row) => Private(v, row) ?? If(v._sight.Moderates, row)),
-        ("attention here_choice draft bookmark account_block calendar_address", Private),
+        ("attention unread_mark here_choice draft bookmark account_block calendar_address", Private),
         ("read_mark", (v, row) => Private(v, row) ?? If(row["account_id"] == $"{IdNotes.Account:N}", row)),
         ("mail_address", (v, row) => Private(v, row) ?? If(v._sight.Administers, Masked(row))),
         ("mail_choice digest_choice digest_sent callback", Private),

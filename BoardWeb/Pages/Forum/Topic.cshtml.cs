@@ -133,7 +133,7 @@ public sealed class TopicModel(
             return RedirectPermanent(topic.Address + Request.QueryString);
         if (Me is not null && query.Read is { } read && marks.WhyNot(read) is null)
         {
-            MarkRead(topic.Id, read);
+            await MarkReadAsync(topic.Id, read);
             return Content("", "text/css");
         }
         if (number is { } wanted && await pages.FindAsync(topic, wanted, cancel) is { } numbered)
@@ -162,7 +162,7 @@ public sealed class TopicModel(
             if (PageReading.MayRunScripts(Request))
                 ReadWithoutScripts = last;
             else
-                MarkRead(topic.Id, last);
+                await MarkReadAsync(topic.Id, last);
         }
         if (quote is not null && Shown.Answered is { IsDeleted: false } quoted)
             AddQuote(PostRules.Quote(quoted.Writer, quoted.ShownBody, quoted.Address));
@@ -235,11 +235,11 @@ public sealed class TopicModel(
         return HttpContext.RequestServices.GetRequiredService<MemberParts>().WithLayoutAsync(this, shape);
     }
 
-    private void MarkRead(Guid topic, Guid post)
+    private async ValueTask MarkReadAsync(Guid topic, Guid post)
     {
         // Browsers can fetch a page before the user opens it. That does not count as reading.
         if (HttpMethods.IsGet(Request.Method) && !Request.Headers.ContainsKey("Sec-Purpose"))
-            marks.Add(Me!.Value, topic, post);
+            await marks.ShownAsync(Me!.Value, topic, post, HttpContext.RequestAborted);
     }
 
     /// <summary>Adds a quote to the text, unless the page was only reloaded.</summary>

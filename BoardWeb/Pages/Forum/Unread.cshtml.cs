@@ -1,3 +1,5 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Notifications;
@@ -60,6 +62,20 @@ public sealed class UnreadModel(TopicReader topics, TopicRows rows, Unread unrea
         {
             return false;
         }
+    }
+
+    /// <summary>Marks a topic as unread from a post on, and leaves it, because its page would read it again.</summary>
+    public async Task<IActionResult> OnPostFromAsync(
+        Guid post,
+        [FromServices] PostReader posts,
+        [FromServices] UnreadMarkWriter again,
+        CancellationToken cancel
+    )
+    {
+        if (await posts.FindAsync(post, User, cancel) is not { } first)
+            return NotFound();
+        var list = first.Channel == Conversations.Channel ? "/messages" : "/unread";
+        return WrittenOrErrorPage(list, await again.MarkAsync(Me!.Value, first, cancel));
     }
 
     /// <summary>Marks everything on the board as read that was there when the page was shown.</summary>

@@ -89,7 +89,7 @@ internal static class WritingEndpoints
         feed.BeginPage(feed.LateStep); // a topic that this step lacks is looked up on the server
         if (await topics.FindAsync(topic, context.User, cancel) is null)
             return Results.NotFound();
-        marks.Add(Identity.AccountOf(context.User)!.Value, topic, post);
+        await marks.ShownAsync(Identity.AccountOf(context.User)!.Value, topic, post, cancel);
         return Results.NoContent();
     }
 

@@ -17,11 +17,12 @@ internal readonly record struct NeededRight(Right Right, Guid Subject = default,
 /// <param name="isTopic">Topics share some kinds of decisions with channels and files.</param>
 internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Guid, bool> isTopic)
 {
-    /// <summary>They only say who is notified. Mentions, moves and the links in emails write them for other accounts.</summary>
+    /// <summary>They only say what is new for whom. Mentions, moves and the links in emails write some for other accounts.</summary>
     private static readonly Table[] OfNotifications =
     [
         CoreTables.Mention,
         CoreTables.ReadMark,
+        CoreTables.UnreadMark,
         CoreTables.Attention,
         CoreTables.MailChoice,
         CoreTables.MailSubscription,

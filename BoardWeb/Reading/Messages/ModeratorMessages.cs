@@ -36,7 +36,11 @@ public sealed class ModeratorMessages(
             .All.Select(topic => versions.Of(topic, CoreTables.Post, CoreTables.Topic))
             .Append(versions.Of(Conversations.Moderators, CoreTables.Mention))
             .Append(versions.Of(CoreTables.Decision))
-            .Append(known.All.Count > 0 ? versions.Of(viewer.Account!.Value, CoreTables.ReadMark, CoreTables.Attention) : 0)
+            .Append(
+                known.All.Count > 0
+                    ? versions.Of(viewer.Account!.Value, CoreTables.ReadMark, CoreTables.UnreadMark, CoreTables.Attention)
+                    : 0
+            )
             .Max()
     );
 

@@ -21,6 +21,7 @@ public sealed record MarkDelay(TimeSpan Value);
 /// </summary>
 public sealed class ReadMarks(
     ReaderTopics reader,
+    UnreadMarkWriter unreadAgain,
     AccountCache accounts,
     MarkDelay delay,
     ChangeFeed feed,
@@ -54,17 +55,32 @@ public sealed class ReadMarks(
             metrics.ReadMarksDropped.Inc();
     }
 
+    /// <summary>As <see cref="Add"/>, for a page of a topic. It waits only if the reader has marked the topic as unread.</summary>
+    public async ValueTask ShownAsync(Guid account, Guid topic, Guid upTo, CancellationToken cancel)
+    {
+        Add(account, topic, upTo);
+        try
+        {
+            if (gate.Closed is null)
+                await unreadAgain.ReadOnAsync(account, [topic], upTo, cancel);
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or TimeoutException or DbException)
+        {
+            metrics.ReadMarksDropped.Inc();
+        }
+    }
+
     /// <summary>As <see cref="Add"/>, but waits until the mark is saved or dropped.</summary>
     public Task AddAsync(Guid account, Guid subject, Guid upTo, CancellationToken cancel) =>
         SaveAsync([new(account, subject, upTo)], cancel);
 
     /// <summary>Saves a read mark, unless the user has already read this far.</summary>
     public Task<WriteResult> MarkAsync(Guid account, Guid subject, Guid upTo, CancellationToken cancel) =>
-        MarkAsync([new(account, subject, upTo)], cancel);
+        MarkAllAsync(account, [subject], upTo, cancel);
 
-    /// <summary>Saves a read mark that a client has sent, for each of these subjects, in one write.</summary>
+    /// <summary>Saves a read mark that a client has sent, for each of these subjects.</summary>
     public async Task<Outcome> MarkAsync(Guid account, IReadOnlyCollection<Guid> subjects, Guid? upTo, CancellationToken cancel) =>
-        WhyNot(upTo) is { } invalid ? invalid : await MarkAsync([.. subjects.Select(s => new ReadMark(account, s, upTo!.Value))], cancel);
+        WhyNot(upTo) is { } invalid ? invalid : await MarkAllAsync(account, [.. subjects], upTo!.Value, cancel);
 
     /// <summary>Why a read mark of a client is not valid; null if it is. A mark in the future would hide new posts.</summary>
     public Refusal? WhyNot(Guid? upTo) =>
@@ -144,6 +160,13 @@ public sealed class ReadMarks(
         }
         metrics.ReadMarksDropped.Inc(marks.Length);
         return false;
+    }
+
+    /// <returns>The result of the last write.</returns>
+    private async Task<WriteResult> MarkAllAsync(Guid account, Guid[] subjects, Guid upTo, CancellationToken cancel)
+    {
+        var result = await MarkAsync([.. subjects.Select(subject => new ReadMark(account, subject, upTo))], cancel);
+        return await unreadAgain.ReadOnAsync(account, subjects, upTo, cancel) ?? result;
     }
 
     private async Task<WriteResult> MarkAsync(IReadOnlyCollection<ReadMark> marks, CancellationToken cancel) =>

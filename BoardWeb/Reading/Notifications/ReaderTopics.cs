@@ -14,7 +14,7 @@ public readonly record struct TopicInChannel(Guid Topic, Guid Channel);
 
 /// <summary>What a reader has done about a topic.</summary>
 /// <param name="Mark">The last post that they have read: the highest mark of the topic, of its channel, of all topics, and of the account
-/// itself, because everything older than the account counts as read.</param>
+/// itself, because everything older than the account counts as read. One of the <see cref="UnreadMarks"/> replaces all these.</param>
 /// <param name="Level">One of <see cref="NotificationLevel.All"/>: that of the topic, else that of its channel, else that of
 /// the channel's parent.</param>
 public readonly record struct ReaderTopic(Guid Mark, string Level)
@@ -31,8 +31,14 @@ public readonly record struct ReaderTopic(Guid Mark, string Level)
 internal readonly record struct ReaderSubject(Guid Mark, Guid MovedMark, string? Level);
 
 /// <summary>How far readers have read topics, and their notification levels. Most pages need no query for them.</summary>
-public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicDirectory directory, RowDates dates, TimeProvider time)
-    : IProjection
+public sealed class ReaderTopics(
+    BoardDatabase database,
+    ChangeFeed feed,
+    TopicDirectory directory,
+    UnreadMarks unreadAgain,
+    RowDates dates,
+    TimeProvider time
+) : IProjection
 {
     /// <summary>The maximum number of pairs of a reader and a topic or channel, about 350 bytes each.</summary>
     private const int MaxKnown = 100_000;
@@ -97,8 +103,19 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
         await feed.CurrentAsync(cancel);
         var tree = directory.Known.Tree;
         var subjects = topics.SelectMany(t => tree.WithParent(t.Channel).Prepend(t.Topic)).Append(CoreTables.AllTopics);
-        return StatesOf(account, topics, tree, await OfReaderAsync(account, subjects, cancel));
+        var states = StatesOf(account, topics, tree, await OfReaderAsync(account, subjects, cancel));
+        var again = await unreadAgain.OfAsync(account, cancel);
+        for (var i = 0; i < states.Length && again.Count > 0; i++)
+            if (again.TryGetValue(topics[i].Topic, out var mark))
+                states[i] = new(mark, states[i].Level);
+        return states;
     }
+
+    /// <summary>All posts up to this id count as read.</summary>
+    internal async ValueTask<Guid> LowestMarkAsync(Guid account, CancellationToken cancel) =>
+        await unreadAgain.OfAsync(account, cancel) is { Count: > 0 } again
+            ? again.Values.Append(dates.Of(account)).Min()
+            : dates.Of(account);
 
     /// <summary>Finds the marks and levels of at least these subjects, as of the feed's last step, and with unsaved marks.</summary>
     internal async ValueTask<Func<Guid, ReaderSubject>> OfReaderAsync(Guid account, IEnumerable<Guid> subjects, CancellationToken cancel)

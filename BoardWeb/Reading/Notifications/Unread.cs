@@ -303,12 +303,13 @@ public sealed class Unread(
         var found = new List<(TopicPlace, UnreadPosts)>();
         var account = Identity.AccountOf(user)!.Value;
         var table = await directory.CurrentAsync(cancel);
+        var lowest = await reader.LowestMarkAsync(account, cancel);
         // Most unread topics are among the latest ones.
         var size = Math.Min(LatestPerTopic * limit, TopicsAtOnce);
         for (var compared = 0; compared < most; (compared, size) = (compared + size, TopicsAtOnce))
         {
             var some = table.Recent(user, before, size);
-            var newer = some.TakeWhile(t => t.Latest > dates.Of(account)).ToList(); // everything older counts as read
+            var newer = some.TakeWhile(t => t.Latest > lowest).ToList();
             if (newer.Count > 0)
             {
                 var posts = await OfAsync(
@@ -524,7 +525,7 @@ public sealed class Unread(
         new(10_000, versions, (viewer, _) => Math.Max(directory.VersionOfAll, VersionOfReader(versions, ignoring, viewer.Account!.Value)));
 
     private static long VersionOfReader(Versions versions, IgnoredPeople ignoring, Guid account) =>
-        Math.Max(versions.Of(account, CoreTables.ReadMark, CoreTables.Attention), ignoring.VersionOf(account));
+        Math.Max(versions.Of(account, CoreTables.ReadMark, CoreTables.UnreadMark, CoreTables.Attention), ignoring.VersionOf(account));
 
     /// <param name="Last">The highest counted post.</param>
     /// <param name="Since">The time of the versions before they were counted.</param>

@@ -5,6 +5,9 @@ import { showPopup, wasOpen } from './popup.js';
 /** @type {Partial<typeof import('./request.js')>} */
 const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
+// "Back" can bring the page back as it was left.
+addEventListener('pageshow', () => document.getElementById('posts')?.removeAttribute('data-left'));
+
 /**
  * A form that needs no input is sent from the menu. Other parts of the page become links.
  * @param {HTMLElement} part
@@ -13,6 +16,9 @@ const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (docum
  */
 function itemOf(part, page) {
   if (part instanceof HTMLFormElement && !part.querySelector('input:not([type=hidden]), textarea')) {
+    // The page must not report its posts as read while it is left (reading.js).
+    if (part.id === 'mark-unread')
+      part.addEventListener('submit', () => document.getElementById('posts')?.setAttribute('data-left', 'yes'));
     part.removeAttribute('id');
     return part;
   }

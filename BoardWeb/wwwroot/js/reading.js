@@ -48,9 +48,9 @@ function noteRead() {
 }
 
 async function report() {
-  const { read } = posts.dataset;
+  const { read, left } = posts.dataset;
   clearTimeout(timer);
-  timer = read !== reported && setTimeout(report, reportEvery);
+  timer = !left && read !== reported && setTimeout(report, reportEvery);
   if (!timer) return;
   reported = read;
   const { request = fetch } = await board;

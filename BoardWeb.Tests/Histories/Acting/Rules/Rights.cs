@@ -52,6 +52,7 @@ internal sealed partial class Rights(Step step)
             "calendar_address" => IsPersonally(row["account_id"]),
             "here_choice" => IsSelf(row["account_id"]) && Me.HasConversations,
             "mail_choice" or "mail_subscription" or "digest_choice" or "language_choice" or "read_mark" => IsSelf(row["account_id"]),
+            "unread_mark" => IsSelf(row["account_id"]),
             "attention" => IsSelf(row["account_id"])
                 || step.Rows.Exists(other => other.Table == "participant" || other["property"] == "waits"),
             "api_token" => IsSelf(row["account_id"]) || Me.Administers,
