@@ -634,6 +634,8 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
 
         await ann.Locator("article.post").Last.GetByRole(AriaRole.Link, new() { Name = "More" }).ClickAsync();
         await ann.GetByRole(AriaRole.Link, new() { Name = "Open on its own page" }).ClickAsync();
+        await ann.Locator("#actions > summary").ClickAsync();
+        await ann.Locator("#actions a[href$='#edit']").ClickAsync();
         await EditorIn(ann).FillAsync("We met at the bridge.");
         await ann.GetByLabel("Reason (optional").FillAsync("spelling");
         await ann.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
@@ -693,7 +695,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         file = file[..file.LastIndexOf('/')];
         var topic = new Uri(page.Url).AbsolutePath;
         var post = (await page.Locator("article.post .post-foot > a").Last.GetAttributeAsync("href"))!;
-        await page.GotoAsync(post);
+        await page.GotoAsync(post + "#edit");
         await EditorIn(page).FillAsync("Another paragraph with another_very_long_word_" + new string('w', 80));
         await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
         await ArriveAsync(page, "/t/");
