@@ -126,9 +126,14 @@ public sealed partial class EventTests(MariaDbStage ring, MySqlStage mysql)
     {
         using var http = ring.A.Client();
         http.DefaultRequestHeaders.Add("Cookie", $"connect={reader.Browser.Cookie("connect")}");
+        return await ReadWithIcalJsAsync(await http.GetStringAsync(address));
+    }
+
+    internal static async Task<JsonArray> ReadWithIcalJsAsync(string file)
+    {
         var tools = await OutputAsync(Path.Combine(Programs.Repository, "scripts/get-javascript"));
         var script = Path.Combine(Programs.Repository, "BoardWeb.Tests/Features/read-calendar.mjs");
-        return JsonNode.Parse(await OutputAsync("node", script, tools, await http.GetStringAsync(address)))!.AsArray();
+        return JsonNode.Parse(await OutputAsync("node", script, tools, file))!.AsArray();
     }
 
     private static async Task<string> OutputAsync(string program, params string[] arguments)
