@@ -82,6 +82,23 @@ public sealed class TaskTests(MariaDbStage ring)
         Assert.Empty((await ben.Browser.GoAsync($"/p/{post}/report")).QuerySelectorAll(".tick"));
     }
 
+    [Theory, InlineData("- [x] bring soup", false), InlineData("- [ ] bring tea", true)]
+    public async Task A_move_does_not_change_who_wrote_a_ticked_text(string edit, bool isReworded)
+    {
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var (to, _) = await mona.TopicAsync("general", "Jobs");
+        var post = await SharedAsync(ann, "- [ ] bring soup");
+        await ben.CallAsync($"PUT posts/{post}", new { body = edit });
+        await mona.CallAsync($"POST topics/{(await ann.CallAsync($"GET posts/{post}"))["topic"]}/move", new { to });
+        var copy = (await ann.ListAsync($"topics/{to}/posts", "id"))[^1];
+        if (isReworded)
+            await ann.CallAsync($"PUT posts/{copy}", new { body = "- [x] bring tea" });
+
+        Assert.Equal(isReworded ? ben.Name : null, (string?)(await ann.CallAsync($"GET posts/{copy}"))["editedBy"]);
+    }
+
     [Theory]
     [InlineData("```\n- [ ] code\n```\n- [ ] a\r\n\r\n  b\r\n  1. [X] c", "3 6")]
     [InlineData("[^1]: note\n    - [ ] a\n\n> - [ ] b[^1]\n\n- [ ](/c)", "3 1")]

@@ -24,7 +24,7 @@ public sealed partial class BrowserTests
         await bob.PostAsync(topic);
         await bob.WriteToAsync(ann);
         await ring.StepAsync();
-        Assert.Equal(6, Language.All.Count());
+        Assert.Equal(6, Language.All.Count);
         foreach (var language in Language.All.Select(each => each.Tag))
         {
             var page = await OpenAsReaderAsync(ann, new() { Locale = language });

@@ -127,8 +127,15 @@ public static class PostRevisions
             var edits = copies.Select(copy => copy.Id).Union([post]).SelectMany(id => editors[id]).Where(edit => edit.Body == text);
             states[post] = states[post] with { Editor = RowOrder.Latest(edits, edit => edit.Id) };
         }
-        foreach (var (post, state) in states.Where(each => TaskLines.MayBeIn(each.Value.Edit?.Body ?? "")).ToList())
-            states[post] = state with { Editor = EditorBeforeTicks(connection, post, state) };
+        foreach (var (post, state) in states.ToList())
+        {
+            var copies = families.GetValueOrDefault(post)?.Posts ?? [];
+            if ((state.Edit?.Body ?? copies.FirstOrDefault(copy => copy.Id == post)?.Body) is { } text && TaskLines.MayBeIn(text))
+            {
+                List<Guid> places = [.. copies.Select(copy => copy.Id).Union([post])];
+                states[post] = state with { Editor = EditorBeforeTicks(connection, places, text, state.Editor) };
+            }
+        }
         return states;
     }
 
@@ -215,15 +222,19 @@ public static class PostRevisions
     }
 
     /// <summary>A tick changes no words, so the editor stays the one who has saved them.</summary>
-    private static Revision? EditorBeforeTicks(DbConnection connection, Guid post, PostState state)
+    /// <param name="places">The post and its copies.</param>
+    /// <param name="last">The editor if the last edit was no tick.</param>
+    private static Revision? EditorBeforeTicks(DbConnection connection, List<Guid> places, string text, Revision? last)
     {
-        var (text, first) = (state.Edit!.Body!, Originals(connection, [post]).GetValueOrDefault(post, ""));
+        var changes = places.SelectMany(post => History(connection, post, PostReader.MaxHistory)).OrderBy(change => change.Id).ToList();
+        var original = places.Find(post => !changes.Exists(change => change.Post == post && change.Kind == RevisionKind.Move));
+        var first = Originals(connection, [original]).GetValueOrDefault(original, "");
         if (text != first && TaskLines.AreAllThatDiffers(first, text))
             return null;
-        var edits = History(connection, post, PostReader.MaxHistory).FindAll(change => change.Kind == RevisionKind.Edit);
+        var edits = changes.FindAll(change => change.Kind == RevisionKind.Edit);
         var written = edits.FindLastIndex(edit => !TaskLines.AreAllThatDiffers(edit.Body ?? "", text)) + 1;
         if (written >= edits.Count - 1)
-            return state.Editor;
+            return last;
         return CoauthorMark.IsOn(edits[written].Id) ? edits[written] : null;
     }
 
