@@ -179,7 +179,8 @@ function startLiveUpdates(list) {
     after = list.dataset.after;
     close = openStream(address, handlers, open => { list.dataset.connected = open && list.dataset.live ? 'yes' : ''; });
   }
-  list.addEventListener('last-page', listen); // see scrolling.js
+  // See scrolling.js.
+  list.addEventListener('last-page', listen);
   if (list.dataset.live || here || isMember) listen();
 }
 

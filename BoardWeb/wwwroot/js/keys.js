@@ -106,13 +106,15 @@ document.addEventListener('keydown', event => {
   if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing || event.defaultPrevented || dialog.open || !isOn()) return;
   if (event.timeStamp < ignoredUntil || (event.repeat && event.key !== 'j' && event.key !== 'k')) return;
   const typing = event.target.closest('input, textarea, select, [contenteditable]');
-  if (typing && !dialog.contains(typing)) return; // a dialog that was just closed keeps the focus for a moment
+  // A dialog that was just closed keeps the focus for a moment.
+  if (typing && !dialog.contains(typing)) return;
   const two = `${before} ${event.key}`;
   const keys = event.timeStamp - since < 1000 && Object.hasOwn(actions, two) ? two : event.key;
   const action = Object.hasOwn(actions, keys) ? actions[keys] : null;
   [before, since] = [event.key, event.timeStamp];
   if (!action) return;
-  event.preventDefault(); // otherwise the key would be typed into the focused field
+  // Otherwise the key would be typed into the focused field.
+  event.preventDefault();
   action();
 });
 

@@ -8,7 +8,8 @@ const range = timeline?.querySelector('[type=range]');
 const places = document.querySelectorAll('.position');
 const me = document.querySelector('.me')?.pathname;
 const topic = location.pathname.split('/')[2];
-const numberOf = post => Number(post.querySelector('.post-head')?.dataset.number); // NaN for posts that were moved away
+// NaN for posts that were moved away.
+const numberOf = post => Number(post.querySelector('.post-head')?.dataset.number);
 
 // Where a post begins after a jump, in pixels: below the header, with the end of the post before it.
 const start = 150;
@@ -162,10 +163,12 @@ if (!restore() && !scrollY) target?.scrollIntoView();
 if (scrollY) loadScrolling();
 for (const event of ['scroll', 'wheel', 'touchmove', 'keydown']) addEventListener(event, loadScrolling, { once: true, passive: true });
 for (const event of ['scroll', 'resize']) addEventListener(event, follow);
-addEventListener('visibilitychange', () => requestAnimationFrame(follow)); // as in scrolling.js
+// As in scrolling.js.
+addEventListener('visibilitychange', () => requestAnimationFrame(follow));
 // Phones send only the second event. The first comes before the next page is asked for.
 for (const event of ['beforeunload', 'visibilitychange']) addEventListener(event, report);
 const observer = new MutationObserver(follow);
 observer.observe(posts, { childList: true });
-observer.observe(document.documentElement, { attributes: true }); // the editor uncovers posts
+// The editor uncovers posts.
+observer.observe(document.documentElement, { attributes: true });
 follow();
