@@ -223,7 +223,7 @@ export async function show() {
   print();
 }
 
-addEventListener('keydown', event => {
+document.addEventListener('keydown', event => {
   if (event.key !== 'p' || !(event.ctrlKey || event.metaKey) || !document.querySelector('#earlier, #later')) return;
   event.preventDefault();
   void show();
