@@ -100,7 +100,7 @@ public sealed class LargeBoardTests(MariaDbStage stage)
     }
 
     [Theory]
-    [InlineData(Many - 4, 100)]
+    [InlineData(Many - 4, 130)] // each table about posts costs a few reads, also if it is empty
     [InlineData(0, 20 * Many)] // the reader was away for a long time
     public Task A_live_stream_reads_only_what_is_new_in_a_long_topic(int seen, int maxRows) =>
         stage.SqlAsync(c =>
