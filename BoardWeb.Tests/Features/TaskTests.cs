@@ -82,6 +82,18 @@ public sealed class TaskTests(MariaDbStage ring)
         Assert.Empty((await ben.Browser.GoAsync($"/p/{post}/report")).QuerySelectorAll(".tick"));
     }
 
+    [Fact]
+    public async Task A_tick_that_is_taken_back_names_no_editor()
+    {
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var post = await SharedAsync(ann, "- [ ] bring soup");
+        await ben.CallAsync($"PUT posts/{post}", new { body = "- [x] bring soup" });
+        await ben.CallAsync($"PUT posts/{post}", new { body = "- [ ] bring soup" });
+
+        Assert.Null((string?)(await ann.CallAsync($"GET posts/{post}"))["editedBy"]);
+    }
+
     [Theory, InlineData("- [x] bring soup", false), InlineData("- [ ] bring tea", true)]
     public async Task A_move_does_not_change_who_wrote_a_ticked_text(string edit, bool isReworded)
     {

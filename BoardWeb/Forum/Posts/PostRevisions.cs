@@ -229,7 +229,7 @@ public static class PostRevisions
         var changes = places.SelectMany(post => History(connection, post, PostReader.MaxHistory)).OrderBy(change => change.Id).ToList();
         var original = places.Find(post => !changes.Exists(change => change.Post == post && change.Kind == RevisionKind.Move));
         var first = Originals(connection, [original]).GetValueOrDefault(original, "");
-        if (text != first && TaskLines.AreAllThatDiffers(first, text))
+        if (TaskLines.AreAllThatDiffers(first, text))
             return null;
         var edits = changes.FindAll(change => change.Kind == RevisionKind.Edit);
         var written = edits.FindLastIndex(edit => !TaskLines.AreAllThatDiffers(edit.Body ?? "", text)) + 1;
