@@ -95,9 +95,7 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
             .ToList();
         if (rows.Count == 0)
             return ([], null);
-        var sql = $"SELECT a.id, {NameQueries.Shown("a")} FROM account a WHERE a.id IN ({EventTable.ListOf(rows.Select(r => r.Account))})";
-        var found = await database.ReadAsync(c => c.QueryOnce<(byte[] Id, string? Name)>(sql), cancel);
-        var names = found.ToDictionary(row => Ids.Of(row.Id), row => row.Name);
+        var names = await database.ReadAsync(c => NameQueries.Of(c, rows.ConvertAll(row => row.Account)), cancel);
         return ([.. rows.Take(limit).Select(ItemOf)], rows.Count > limit ? rows[limit - 1].Id : null);
 
         AttendeeItem ItemOf(StoredAnswer row) =>

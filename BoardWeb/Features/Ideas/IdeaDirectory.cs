@@ -57,7 +57,7 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
         foreach (var each in Targets(topic, state))
         {
             yield return (each, since);
-            since = new[] { since, state.Latest.GetValueOrDefault((each, TopicKinds.MergedInto)).Id }.Max();
+            since = Ids.Highest(since, state.Latest.GetValueOrDefault((each, TopicKinds.MergedInto)).Id);
         }
     }
 

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Integrations.Inviting;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Accounts;
@@ -23,14 +24,7 @@ public sealed class InviteModel(Invitations invitations, InvitedMembers members)
             Offer = await members.OfferAsync(User, invitation, cancel);
             return Page();
         }
-        var kept = new CookieOptions
-        {
-            HttpOnly = true,
-            SameSite = SameSiteMode.Lax,
-            Secure = Request.IsHttps,
-            MaxAge = SignUpRules.Validity,
-            IsEssential = true,
-        };
+        var kept = LastWrite.OptionsFor(HttpContext, SignUpRules.Validity);
         Response.Cookies.Append(SignUpRules.Cookie, Code, kept);
         if (Request.Query[InvitedAddresses.Parameter] is [{ Length: > 0 and <= InvitedAddresses.MaxProof } proof])
             Response.Cookies.Append(InvitedAddresses.Cookie, proof, kept);
