@@ -20,6 +20,7 @@ internal static class BuildsVerb
         var scenario = Options.Of("--scenario", "A file, or the name of one in loadtests/examples.", "topics-members");
         var release = Options.Of<string?>("--release", "The commit of the other build (default: this checkout again).");
         var plant = Options.Number("--plant", "Percent of processor time to add to one of two equal boards.", 0, 0, 100);
+        var tenfold = Options.Of<bool>("--tenfold", "One of two equal builds gets a board with ten times the posts.");
         var topics = Options.Number("--topics", "Topics of 20 posts.", OldTopics.UsualTopics, 500, 500_000);
         var people = Options.Of<int?>("--people", "Replaces the scenario's number of people.").AcceptRange(1, 10_000);
         var rate = Options.Of<int?>("--rate", "Visits per second for each build (default: the scenario's).").AcceptRange(1, 10_000);
@@ -33,7 +34,7 @@ internal static class BuildsVerb
             "builds",
             "Compares the processor time of two builds for the same scenario. Generating its board needs root.",
             Site.Servers(),
-            [scenario, release, plant, topics, people, rate, warmUp, turns, rounds, seconds, clients, limit, Data, Prepare],
+            [scenario, release, plant, tenfold, topics, people, rate, warmUp, turns, rounds, seconds, clients, limit, Data, Prepare],
             MeasureAsync
         )
         {
@@ -48,6 +49,8 @@ internal static class BuildsVerb
                 return $"'{run.Get(scenario)}' is neither a file nor a scenario in loadtests/examples.";
             if (run.Get(plant) > 0 && run.Get(release) is not null)
                 return "--plant checks the comparison with two equal builds. Leave --release out.";
+            if (run.Get(tenfold) && (run.Get(plant) > 0 || run.Get(release) is not null))
+                return "--tenfold compares two boards of this checkout. Leave --release and --plant out.";
             if (run.Get(limit) && run.Get(clients) is not null)
                 return "--find-limit and --clients cannot be used together.";
             return run.Get(rounds) == 0 && (run.Get(limit) || run.Get(clients) is not null)
@@ -61,11 +64,14 @@ internal static class BuildsVerb
             var own = run.Get(plant) > 0 ? Build.Planted(run.Get(plant)) : Build.Checkout;
             var other = commit is null ? Build.Checkout with { Name = "an equal build" } : Build.Of(commit);
             var board = await BoardAsync(run, other, size, cancel);
+            var ownBoard = run.Get(tenfold) ? await BoardAsync(run, other, OldTopics.Size(10 * run.Get(topics)), cancel) : board;
             if (run.Get(Prepare))
                 return null;
+            if (run.Get(tenfold))
+                own = own with { Name = OldPageKind.Tenfold };
             var text = await File.ReadAllTextAsync(FileOf(run), cancel);
             board.Read(text, run.Get(people), own); // so that a mistake ends the run before the nodes start
-            await using var builds = new BuildComparison([new(own, board), new(other, board)]);
+            await using var builds = new BuildComparison([new(own, ownBoard), new(other, board)]);
             await builds.StartAsync(run.Port, cancel);
             var plan = new BuildPlan(run.Get(warmUp))
             {
@@ -82,10 +88,12 @@ internal static class BuildsVerb
                 new BuildNumbers(size.Posts, results[0], results[1], plan.FindsLimit)
             );
             Console.WriteLine(numbers.Body());
-            var verdicts = numbers.Cost.Verdicts(commit is null ? run.Get(plant) : null).Append(BuildResult.NoneLost(results));
+            var costs = run.Get(tenfold) ? [numbers.Cost.OfTenfold] : numbers.Cost.Verdicts(commit is null ? run.Get(plant) : null);
+            var verdicts = costs.Append(BuildResult.NoneLost(results));
+            var kind = run.Get(tenfold) ? "tenfold" : run.Get(plant) > 0 ? "planted" : "equal";
             return new($"{name}: {own.Name} beside {other.Name}, {run.Server}", numbers, numbers.Body(), verdicts, numbers.Void())
             {
-                Name = $"builds-{name}-{commit ?? (run.Get(plant) > 0 ? "planted" : "equal")}-{run.Server}",
+                Name = $"builds-{name}-{commit ?? kind}-{run.Server}",
             };
         }
     }

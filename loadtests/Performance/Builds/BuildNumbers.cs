@@ -19,8 +19,9 @@ public sealed record BuildNumbers(int Posts, BuildResult Checkout, BuildResult B
     public string Body()
     {
         var (turns, seconds) = (Checkout.Together, (double)Checkout.Together.Count * TurnSeconds);
-        return $"Each build has one node with {Posts:n0} posts. Both got the same visits at the same time, for {turns.Count} turns of "
-            + $"{TurnSeconds} s. Together they used {Both.Sum(b => b.Together.Sum(t => t.Time.Node)) / 1000 / seconds:0.00} cores. "
+        return $"Each build has one node, and {Baseline.Name} has {Posts:n0} posts. Both got the same visits at the same time, "
+            + $"for {turns.Count} turns of {TurnSeconds} s. "
+            + $"Together they used {Both.Sum(b => b.Together.Sum(t => t.Time.Node)) / 1000 / seconds:0.00} cores. "
             + "The values include work in the background. Each turn gives a ratio, the first build ÷ the second, and the table has their "
             + $"median.\n\n{Cost.Table(Checkout.Name, Baseline.Name)}\n"
             + string.Concat(Both.Select(Line))

@@ -42,6 +42,9 @@ public sealed record Cost(CostRow Board, CostRow Database, CostRow Daemon, CostR
     /// <summary>How many times as much as in a release a visit may cost.</summary>
     public const double MaxRatio = 1.1;
 
+    /// <summary>How many times as much a visit may cost on a board with ten times the posts.</summary>
+    public const double MaxTenfoldRatio = 1.5;
+
     /// <summary>Builds can need different numbers of requests for the same visit.</summary>
     public required CostRow Visit { get; init; }
 
@@ -64,6 +67,9 @@ public sealed record Cost(CostRow Board, CostRow Database, CostRow Daemon, CostR
 
         CostRow OfRequest(string name, Func<Work, double> amount) => CostRow.Of(name, checkout, baseline, amount, work => work.Requests);
     }
+
+    /// <summary>For two equal builds, of which the first has ten times the posts.</summary>
+    public Verdict OfTenfold => new($"ratio: {Visit.Name}", MaxTenfoldRatio, Visit.Ratio);
 
     /// <param name="planted">For two equal builds, the percent that were added to the first one's board; null beside a release.</param>
     public Verdict[] Verdicts(int? planted) =>
