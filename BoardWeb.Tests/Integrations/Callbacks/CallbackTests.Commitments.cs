@@ -1,5 +1,6 @@
 using System.Net;
 using Connect.BoardWeb.Integrations.Mail;
+using Connect.BoardWeb.Reading.Notifications;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Integrations.Callbacks;
@@ -91,6 +92,9 @@ public sealed partial class CallbackTests
             Assert.Single(stage.Sink.To(person.Address));
             Assert.Equal((1, "follow"), await StateAsync(person, topic));
         }
+        Assert.Contains($"{topic}", $"{await stage.CallAsync("GET channels/general/unread", null, may)}", StringComparison.Ordinal);
+        var choices = await A.Service<ChannelLevels>().OfAsync(may.Account.Id, default);
+        Assert.False(choices.Mutes(topic, choices.Muted.First()));
         Assert.Equal((0, "normal"), await StateAsync(left, topic));
         Assert.Equal((0, "mute"), await StateAsync(muted, topic));
         await stage.CallAsync($"PUT topics/{topic}/attention", new { level = "normal" }, goes);

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
@@ -19,6 +20,9 @@ public sealed record ChannelChoices(IReadOnlyDictionary<Guid, Guid> Followed, IR
     /// <summary>The channels with a level of their own, also if that is "normal".</summary>
     internal HashSet<Guid> Chosen { get; init; } = [];
 
+    /// <summary>See <see cref="Commitments.OfAsync"/>. Empty if no channel is muted.</summary>
+    internal IReadOnlyDictionary<Guid, Guid?> Committed { get; init; } = FrozenDictionary<Guid, Guid?>.Empty;
+
     /// <summary>One of <see cref="NotificationLevel.All"/>.</summary>
     public string LevelOf(Guid channel)
     {
@@ -28,7 +32,8 @@ public sealed record ChannelChoices(IReadOnlyDictionary<Guid, Guid> Followed, IR
     }
 
     /// <summary>True if the channel is muted, and the topic is no exception.</summary>
-    public bool Mutes(Guid topic, Guid channel) => Muted.Contains(channel) && !Unmuted.Contains(topic);
+    public bool Mutes(Guid topic, Guid channel) =>
+        Muted.Contains(channel) && !Unmuted.Contains(topic) && Committed.GetValueOrDefault(topic) is null;
 
     /// <summary>Gives subchannels without a level of their own that of their parent.</summary>
     internal ChannelChoices WithSubchannels(ChannelTree tree)
@@ -46,7 +51,7 @@ public sealed record ChannelChoices(IReadOnlyDictionary<Guid, Guid> Followed, IR
 }
 
 /// <summary>Reads the notification levels of channels. <see cref="NotificationLevels"/> writes them.</summary>
-public sealed class ChannelLevels(BoardDatabase database, TopicDirectory directory, Versions versions)
+public sealed class ChannelLevels(BoardDatabase database, TopicDirectory directory, Commitments commitments, Versions versions)
 {
     /// <summary>16 MiB: 30,000 people with a few choices each.</summary>
     private const int MaxBytes = 16 << 20;
@@ -68,10 +73,13 @@ public sealed class ChannelLevels(BoardDatabase database, TopicDirectory directo
 
     /// <summary>As of the feed's last step, mostly without a query.</summary>
     /// <param name="reader">Null for a guest.</param>
-    public async ValueTask<ChannelChoices> OfAsync(Guid? reader, CancellationToken cancel) =>
-        reader is { } account
-            ? (await _known.GetAsync(account, () => database.ReadAsync(c => Read(c, account)), cancel)).WithSubchannels(Tree)
-            : ChannelChoices.None;
+    public async ValueTask<ChannelChoices> OfAsync(Guid? reader, CancellationToken cancel)
+    {
+        if (reader is not { } account)
+            return ChannelChoices.None;
+        var choices = (await _known.GetAsync(account, () => database.ReadAsync(c => Read(c, account)), cancel)).WithSubchannels(Tree);
+        return choices.Muted.Count == 0 ? choices : choices with { Committed = await commitments.OfAsync(account, cancel) };
+    }
 
     private static ChannelChoices Read(DbConnection connection, Guid account)
     {

@@ -130,7 +130,7 @@ public sealed class NotificationScopes(
         var channels = topics.Distinct().ToDictionary(topic => topic, directory.Known.ChannelOf);
         return
         [
-            .. channels.Where(t => scope.Channels.Mutes(t.Key, t.Value) && scope.CommittedSince(t.Key) is null).Select(t => t.Key),
+            .. channels.Where(t => scope.Channels.Mutes(t.Key, t.Value)).Select(t => t.Key),
             .. await inbox.UnwantedAsync(scope.Viewer, channels.Where(t => t.Value == Conversations.Channel).Select(t => t.Key), cancel),
         ];
     }

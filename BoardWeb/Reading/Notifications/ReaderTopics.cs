@@ -16,7 +16,7 @@ public readonly record struct TopicInChannel(Guid Topic, Guid Channel);
 /// <param name="Mark">The last post that they have read: the highest mark of the topic, of its channel, of all topics, and of the account
 /// itself, because everything older than the account counts as read. One of the <see cref="UnreadMarks"/> replaces all these.</param>
 /// <param name="Level">One of <see cref="NotificationLevel.All"/>: that of the topic, else that of its channel, else that of
-/// the channel's parent.</param>
+/// the channel's parent. In a muted channel, the topics of their <see cref="Commitments"/> are followed.</param>
 public readonly record struct ReaderTopic(Guid Mark, string Level)
 {
     /// <summary>See <see cref="MovedMarks"/>. The empty id if there is none.</summary>
@@ -36,6 +36,7 @@ public sealed class ReaderTopics(
     ChangeFeed feed,
     TopicDirectory directory,
     UnreadMarks unreadAgain,
+    Commitments commitments,
     RowDates dates,
     TimeProvider time
 ) : IProjection
@@ -108,6 +109,13 @@ public sealed class ReaderTopics(
         for (var i = 0; i < states.Length && again.Count > 0; i++)
             if (again.TryGetValue(topics[i].Topic, out var mark))
                 states[i] = new(mark, states[i].Level);
+        if (!Array.Exists(states, state => state.Level == NotificationLevel.Mute))
+            return states;
+        // Muting the topic itself ends a commitment.
+        var committed = await commitments.OfAsync(account, cancel);
+        for (var i = 0; i < states.Length; i++)
+            if (states[i].Level == NotificationLevel.Mute && committed.GetValueOrDefault(topics[i].Topic) is not null)
+                states[i] = states[i] with { Level = NotificationLevel.Follow };
         return states;
     }
 
