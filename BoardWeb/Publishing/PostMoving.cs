@@ -109,6 +109,9 @@ public sealed class PostMoving(
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNothing"]));
         if (moved.Count > MaxPosts)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
+        var counts = await writer.CountAsync(moved, cancel);
+        if (counts.Values.Any(rows => rows > MoveWriter.MaxRows))
+            return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooManyAnswers", MoveWriter.MaxRows]));
         var hasPrivateQueue =
             await ChannelModerators.NamedAsync(channels, place, cancel) is { Count: > 0 }
             && await PrivateQueue.IsAmongAsync(database, viewer, moved, viewer.May(Right.AddReaders) && after.Exceeds(before), cancel);
@@ -134,7 +137,7 @@ public sealed class PostMoving(
             Readers = writes.AllHave(ReadersMark.Step) ? new ReadersMark(after.Audience, AddsReaders: after.Exceeds(before)) : null,
         };
         using var consent = ActorScope.AllowMoreReaders(to.AllowMoreReaders);
-        var result = await writer.WriteAsync(move, [.. moved.OrderBy(post => post != opening)], cancel);
+        var result = await writer.WriteAsync(move, [.. moved.OrderBy(post => post != opening)], counts, cancel);
         await readers.CopyAsync(from, target, move.Target, [.. moved.Where(p => !p.IsHeld).Select(p => (p, move.PlaceOf(p)))], cancel);
         if (chosen is not null)
             return new(move.Target, moved.Count, result);
@@ -142,7 +145,9 @@ public sealed class PostMoving(
         result = await writes.WriteAsync(new(move.OfMerge));
         // Replies that were posted in the meantime.
         var late = await FindAsync(from, null, user, cancel);
-        return new(move.Target, moved.Count + late.Count, late.Count > 0 ? await writer.WriteAsync(move, late, cancel) : result);
+        if (late.Count > 0)
+            result = await writer.WriteAsync(move, late, counts, cancel);
+        return new(move.Target, moved.Count + late.Count, result);
 
         async Task<string?> TitleFaultAsync() =>
             PostRules.Title(to.Title) ?? await review.NameFaultAsync(user, to.Title, ReviewPolicy.OnBoard(Audience.Members), cancel);

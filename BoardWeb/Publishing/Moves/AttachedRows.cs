@@ -24,9 +24,6 @@ internal sealed record NewPlace(Guid Topic, Guid Post, Guid Text, bool IsReturn)
 /// <summary>What belongs to some posts of one topic, and is copied with them.</summary>
 internal sealed class AttachedRows
 {
-    /// <summary>The maximum number of rows of one table that are copied in one transaction: 500 for each post.</summary>
-    private const int MaxRows = 25_000;
-
     /// <summary>By post: the rows of tables with <see cref="Move.WithPost"/>, the notifications about replies and reactions, and the open
     /// reports. Mentions are by text.</summary>
     private readonly ILookup<Guid, NewRow> _rows,
@@ -63,7 +60,7 @@ internal sealed class AttachedRows
         var (ids, texts) = (posts.Select(p => p.Id), posts.Select(p => p.State.Edit?.Id ?? p.Id));
         _rows = tables
             .Where(t => t.Move.Post is not null)
-            .SelectMany(t => Read(t, $"x.{t.Move.Post} IN @of AND {new RowOrder(t, [.. t.Move.Key]).IsLatest("x")}", ids))
+            .SelectMany(t => Read(t, IsCopied(t), ids))
             .ToLookup(row => row.IdIn(row.Table.Move.Post!));
         const string IsMention = $"kind = '{NotificationKind.Mention}'";
         _mentions = Read(CoreTables.Mention, $"text_id IN @of AND {IsMention}", texts).ToLookup(m => m.IdIn("text_id"));
@@ -85,9 +82,20 @@ internal sealed class AttachedRows
 
         IEnumerable<NewRow> Read(Table table, string which, IEnumerable<Guid> of) =>
             connection
-                .Query($"SELECT * FROM {table} x WHERE {which} ORDER BY id LIMIT {MaxRows}", new { of = of.Select(Ids.Bytes) })
+                .Query($"SELECT * FROM {table} x WHERE {which} ORDER BY id", new { of = of.Select(Ids.Bytes) })
                 .Cast<IDictionary<string, object?>>()
                 .Select(row => new NewRow(Ids.Of((byte[])row["id"]!), table, [.. table.Columns.Select(c => row[c.Name])]));
+    }
+
+    /// <summary>For each of these posts and each table, the number of its rows that a move can copy. There is no entry for none.</summary>
+    public static List<(byte[] Post, long Rows)> Count(DbConnection connection, IEnumerable<Guid> posts, IEnumerable<Table> tables)
+    {
+        var queries = tables
+            .Where(t => t.Move.Post is not null)
+            .Select(t => $"SELECT x.{t.Move.Post}, COUNT(*) FROM {t} x WHERE {IsCopied(t)} GROUP BY x.{t.Move.Post}")
+            .Append("SELECT post_id, COUNT(*) FROM mention WHERE post_id IN @of GROUP BY post_id");
+        var sql = string.Join(" UNION ALL ", queries);
+        return connection.Query<(byte[] Post, long Rows)>(sql, new { of = posts.Select(Ids.Bytes) }).AsList();
     }
 
     public IEnumerable<NewRow> CopiesOf(PostView post, NewPlace place, Func<Guid> next, Guid by, string reason)
@@ -113,6 +121,10 @@ internal sealed class AttachedRows
         foreach (var notice in _notices[post.Id].Where(_ => !place.IsReturn))
             yield return Copy(notice, ("text_id", place.Post), ("post_id", place.Post), ("topic_id", place.Topic));
     }
+
+    /// <summary>An SQL condition: the row <c>x</c> belongs to one of the posts <c>@of</c>, and no later one has replaced it.</summary>
+    private static string IsCopied(Table table) =>
+        $"x.{table.Move.Post} IN @of AND {new RowOrder(table, [.. table.Move.Key]).IsLatest("x")}";
 
     /// <summary>What a report shares with its copies.</summary>
     private static (Guid Author, DateTimeOffset Time) OriginOf(NewRow report) => (report.IdIn("author_id"), Uuid7.TimeOf(report.Id));

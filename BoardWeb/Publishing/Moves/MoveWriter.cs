@@ -10,21 +10,41 @@ namespace Connect.BoardWeb.Publishing.Moves;
 /// <summary>Saves the posts of a move in small transactions.</summary>
 public sealed class MoveWriter(BoardDatabase database, WriteBatcher writes, ChangeFeed feed, IEnumerable<Table> tables)
 {
+    /// <summary>The most rows of one table that a transaction copies. A post cannot be moved in parts.</summary>
+    public const int MaxRows = 25_000;
+
     /// <summary>The number of posts in one transaction, and their maximum size in bytes.</summary>
     private const int AtOnce = 50,
         MaxBytes = 1 << 20;
 
-    /// <param name="posts">At least one.</param>
-    internal async Task<WriteResult> WriteAsync(MoveRows move, List<PostView> posts, CancellationToken cancel)
+    private IEnumerable<Table> Writable => tables.Where(t => feed.Has(t) && writes.AllHave(t.Step));
+
+    /// <summary>By post, the most rows that go with it in one table.</summary>
+    internal async Task<Dictionary<Guid, long>> CountAsync(List<PostView> posts, CancellationToken cancel)
     {
-        var (last, writable) = (WriteResult.Unchanged, tables.Where(t => feed.Has(t) && writes.AllHave(t.Step)));
-        foreach (var some in Batches(posts))
+        var counts = new List<(byte[] Post, long Rows)>();
+        foreach (var some in posts.Select(post => post.Id).Chunk(AtOnce))
+            counts.AddRange(await database.ReadAsync(c => AttachedRows.Count(c, some, Writable), cancel));
+        return counts.GroupBy(count => Ids.Of(count.Post), count => count.Rows).ToDictionary(post => post.Key, post => post.Max());
+    }
+
+    /// <param name="posts">At least one.</param>
+    /// <param name="counts">From <see cref="CountAsync"/>.</param>
+    internal async Task<WriteResult> WriteAsync(
+        MoveRows move,
+        List<PostView> posts,
+        Dictionary<Guid, long> counts,
+        CancellationToken cancel
+    )
+    {
+        var last = WriteResult.Unchanged;
+        foreach (var some in Batches(posts, counts))
         {
             var families = await database.ReadAsync(c => PostFamilies.Of(c, some.Select(post => post.Id)), cancel);
             var earlier = families.Values.SelectMany(family => family.Posts).Where(post => post.Topic == move.Target);
             var reportedAt = move.TakesOnlyReturningReports ? earlier.Select(post => post.Id).ToList() : null;
             var attached = await database.ReadAsync(
-                c => new AttachedRows(c, some, writable, writes.HidesPrivatePlaces, move.TakesAllReports, reportedAt),
+                c => new AttachedRows(c, some, Writable, writes.HidesPrivatePlaces, move.TakesAllReports, reportedAt),
                 cancel
             );
             last = await writes.WriteAsync(move.Of(some, families, attached));
@@ -32,18 +52,19 @@ public sealed class MoveWriter(BoardDatabase database, WriteBatcher writes, Chan
         return last;
     }
 
-    private static IEnumerable<List<PostView>> Batches(List<PostView> posts)
+    private static IEnumerable<List<PostView>> Batches(List<PostView> posts, Dictionary<Guid, long> counts)
     {
-        var (some, bytes) = (new List<PostView>(), 0);
+        var (some, bytes, rows) = (new List<PostView>(), 0, 0L);
         foreach (var post in posts)
         {
-            if (some.Count == AtOnce || (some.Count > 0 && bytes + post.Body.Length * 3 > MaxBytes))
+            var (ownBytes, ownRows) = (post.Body.Length * 3, counts.GetValueOrDefault(post.Id));
+            if (some.Count == AtOnce || (some.Count > 0 && (bytes + ownBytes > MaxBytes || rows + ownRows > MaxRows)))
             {
                 yield return some;
-                (some, bytes) = ([], 0);
+                (some, bytes, rows) = ([], 0, 0L);
             }
             some.Add(post);
-            bytes += post.Body.Length * 3;
+            (bytes, rows) = (bytes + ownBytes, rows + ownRows);
         }
         yield return some;
     }
