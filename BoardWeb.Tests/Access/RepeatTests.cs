@@ -30,7 +30,16 @@ public sealed class RepeatTests(AccessBoards boards)
     ];
 
     /// <summary>Background services write these too. The highest mark counts, and a post has one notification of each kind.</summary>
-    private static readonly string[] Ignored = ["read_mark", "mention", "callback", "mail_log", "hook_delivery", "digest_sent"];
+    private static readonly string[] Ignored =
+    [
+        "read_mark",
+        "mention",
+        "notice_date",
+        "callback",
+        "mail_log",
+        "hook_delivery",
+        "digest_sent",
+    ];
 
     private static readonly RouteLine[] Lines =
     [

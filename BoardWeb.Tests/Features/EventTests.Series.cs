@@ -5,10 +5,12 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Events;
+using Connect.BoardWeb.Publishing.Moves;
 using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Tables;
+using Dapper;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
@@ -211,6 +213,48 @@ public sealed partial class EventTests
             var dates = await Task.WhenAll(days.Select(async day => (await ada.CallAsync($"GET posts/{post}/event?date={day}"))["event"]!));
             return string.Join(' ', dates.Select(d => (bool)d["cancelled"]! ? "cancelled" : $"{d["going"]}/{d["maybe"]}/{d["cannot"]}"));
         }
+    }
+
+    [Fact]
+    public async Task A_rewind_restores_the_dates_of_a_moved_series_that_was_removed_and_added_again()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        var slug = await RemovalTests.ChannelAsync(ada, "members");
+        var (topic, post) = await ann.TopicAsync(slug, "Choir");
+        var (first, second, weekly) = ($"{Soon:yyyy-MM-dd}", $"{Soon.AddDays(7):yyyy-MM-dd}", new { startsAt = Soon, repeats = "weekly" });
+        await ann.CallAsync($"PUT posts/{post}/event", weekly);
+        await ann.CallAsync($"PUT posts/{post}/event/date", new { date = second, cancelled = true });
+        await ada.CallAsync($"POST topics/{topic}/move", new { title = "Moved", channel = slug });
+        var address = $"posts/{(await ada.CallAsync($"GET posts/{post}"))["movedTo"]}/event";
+        await mona.CallAsync($"PUT {address}/date", new { date = first, cancelled = true });
+        await mona.CallAsync($"DELETE {address}");
+        await mona.CallAsync($"PUT {address}", weekly);
+
+        await IdeaTests.RewindAsync(ada, mona);
+
+        Assert.False((bool)(await ada.CallAsync($"GET {address}?date={first}"))["event"]!["cancelled"]!);
+        Assert.True((bool)(await ada.CallAsync($"GET {address}?date={second}"))["event"]!["cancelled"]!);
+        await ada.CallAsync($"DELETE {address}");
+    }
+
+    [Fact]
+    public async Task A_post_stays_if_a_move_cannot_copy_all_its_rows()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        var slug = await RemovalTests.ChannelAsync(ada, "moderators");
+        var (topic, post) = await ada.TopicAsync(slug, "Crowded");
+        // Bookmarks stand for answers, because no other test of this board reads them.
+        var ids = Enumerable.Range(0, MoveWriter.MaxRows + 1).Select(i => $"0x{post:N}"[..26] + $"{i:x8}");
+        var values = string.Join(',', ids.Select(id => $"({id}, 0, {id}, 0x{post:N}, TRUE)"));
+        await ring.SqlAsync(c => c.Execute($"INSERT INTO bookmark (id, node, account_id, post_id, saved) VALUES {values}"));
+
+        var refusal = await ada.RefusedAsync(422, $"POST topics/{topic}/move", new { title = "Moved", channel = slug });
+
+        await ring.SqlAsync(c => c.Execute($"DELETE FROM bookmark WHERE post_id = 0x{post:N}"));
+        Assert.Contains("bookmarks cannot be moved", refusal, StringComparison.Ordinal);
+        Assert.Null((await ada.CallAsync($"GET posts/{post}"))["movedTo"]);
     }
 
     [Fact]

@@ -44,7 +44,9 @@ public sealed record UnreadItem(Guid Topic, string Title, Guid FirstUnread);
 /// <param name="Posts">The number of new posts, at most 100; 1 for other kinds.</param>
 /// <param name="New">The user has neither seen it in the list nor read it in the topic.</param>
 /// <param name="Text">What happened, with the moderator's reason.</param>
-/// <param name="Ride">For the kinds <c>seat-*</c> and <c>ride-*</c>: the id of the ride. Their topic is the id of its channel.</param>
+/// <param name="Ride">For the kinds <c>seat-*</c> and <c>ride-*</c>: the id of the ride. Their topic is the id of its channel. For the
+/// kinds <c>event-*</c>: the id of the post.</param>
+/// <param name="Date">For a notification about one date of a series: its day, such as <c>2030-05-08</c>.</param>
 public sealed record NotificationItem(
     Guid Id,
     string Kind,
@@ -56,11 +58,12 @@ public sealed record NotificationItem(
     int Posts,
     bool New,
     string Text,
-    string? Ride
+    string? Ride,
+    DateOnly? Date
 )
 {
     public static NotificationItem Of(Notification n) =>
-        new(n.Id, n.Kind, n.Topic, n.Title, n.Post, n.By, n.At, n.Posts, n.IsNew, n.Text, n.Item);
+        new(n.Id, n.Kind, n.Topic, n.Title, n.Post, n.By, n.At, n.Posts, n.IsNew, n.Text, n.Item, n.Day);
 }
 
 /// <summary>A page of topics with unread posts. Generated clients know it by this name.</summary>

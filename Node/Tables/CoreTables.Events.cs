@@ -115,6 +115,21 @@ public static partial class CoreTables
         Grants = Table.Never,
     };
 
+    /// <summary>The date of a series that a <see cref="Mention"/> is about.</summary>
+    public static readonly Table NoticeDate = new()
+    {
+        Name = "notice_date",
+        Step = 27,
+        Columns = [Id("account_id"), Id("cause_id"), Text("day", DayLength).Code()],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = new("notice-date"),
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+        Grants = Table.Never,
+    };
+
     /// <summary>The parts of a post that people answer, and that can begin an <see cref="AnswerRound"/>.</summary>
     public static IReadOnlyList<Table> AnsweredParts => [Poll, TopicEvent];
 

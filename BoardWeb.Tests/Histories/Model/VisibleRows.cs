@@ -44,7 +44,7 @@ internal sealed partial class VisibleRows
         ("attention unread_mark here_choice draft bookmark account_block calendar_address", Private),
         ("read_mark", (v, row) => Private(v, row) ?? If(row["account_id"] == $"{IdNotes.Account:N}", row)),
         ("mail_address", (v, row) => Private(v, row) ?? If(v._sight.Administers, Masked(row))),
-        ("mail_choice digest_choice digest_sent callback", Private),
+        ("mail_choice digest_choice digest_sent callback notice_date", Private),
         ("mail_pause", Private),
         ("mail_log", (v, row) => If(v._sight.Administers, row)),
         ("mail_subscription mailing_sent", Private),

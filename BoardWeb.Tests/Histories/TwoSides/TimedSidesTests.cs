@@ -305,6 +305,43 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         }
     }
 
+    [Fact]
+    public async Task People_hear_once_that_their_date_is_gone_and_muting_silences_only_changes_and_reminders()
+    {
+        await using var sides = await Sides.StartAsync(stage, timed.Clock);
+        var (startsAt, topic) = (In(30), await sides.A.TopicAsync());
+        var post = (Guid)(await sides.A.CallAsync($"GET topics/{topic}/posts"))["items"]![0]!["id"]!;
+        var (address, first, second) = ($"posts/{post}/event", $"{startsAt:yyyy-MM-dd}", $"{startsAt.AddDays(7):yyyy-MM-dd}");
+        await sides.A.CallAsync($"PUT {address}", new { startsAt, repeats = "weekly" });
+        await sides.A.CallAsync($"PUT topics/{topic}/attention", new { level = "mute" }, sides.Member);
+        await sides.A.CallAsync($"PUT {address}/answer", new { answer = "going", date = first }, sides.Member);
+        await sides.A.CallAsync($"PUT {address}/answer", new { answer = "going", date = second }, sides.Author);
+
+        await ChangeAsync(new { startsAt, repeats = "never" }, hours: 7);
+        Assert.Empty(await NoticesAsync(sides.A, sides.Member));
+        await AssertGoneAsync(sides.Author, second);
+
+        await ChangeAsync(new { startsAt = startsAt.AddDays(1), repeats = "weekly" }, hours: 1);
+        await AssertGoneAsync(sides.Member, first);
+        await AssertGoneAsync(sides.Author, second);
+
+        async Task ChangeAsync(object plan, int hours)
+        {
+            await sides.A.CallAsync($"PUT {address}", plan);
+            await sides.ExchangeAsync();
+            await RunAsync(sides.A, Reminders, hours);
+        }
+
+        async Task AssertGoneAsync(Login who, string day) =>
+            Assert.Equal(
+                [$"event-skip {post} {day}"],
+                (await sides.A.CallAsync("GET notifications", who: who))["items"]!
+                    .AsArray()
+                    .Select(item => $"{item!["kind"]} {item["ride"]} {item["date"]}")
+                    .Where(line => line.StartsWith("event-", StringComparison.Ordinal))
+            );
+    }
+
     private static async Task<IEnumerable<string>> NoticesAsync(Side side, Login who) =>
         (await side.CallAsync("GET notifications", who: who))["items"]!
             .AsArray()

@@ -9,6 +9,9 @@ namespace Connect.BoardWeb.Features.Events;
 /// <param name="Day">Null if it is about the whole event.</param>
 internal sealed record DueNotice(NoticeKind Kind, Guid To, DateTimeOffset Since, DateOnly? Day = null)
 {
+    /// <summary>People who have muted the topic must not come in vain, or stay away from a date that takes place after all.</summary>
+    public bool IgnoresMute => Kind == EventNotices.Cancelled || Kind == EventNotices.DateCancelled || Kind == EventNotices.DateRestored;
+
     /// <summary>The same on all nodes. An event that begins to repeat sends no second reminder.</summary>
     public Guid CauseIn(Guid eventKey) =>
         Uuid7.Named(
@@ -41,22 +44,21 @@ internal static class DueNotices
         var date = plan.On(day);
         if (date.OverAt <= now)
             yield break;
-        if (RowOrder.IsAfter(stored.Id, answer.Id) && stored.By != to && changed + AfterChange <= now)
+        var isNews = stored.By != to && changed + AfterChange <= now;
+        var turn = TurnOf(changes.FindAll(change => change.Day == day), now);
+        if (plan.State == EventPlan.Planned && !plan.HasDate(day))
         {
-            if (plan.State != EventPlan.Planned || !(plan.Repeats?.LastDate < day))
-                yield return new(plan.State == EventPlan.Planned ? EventNotices.Changed : EventNotices.Cancelled, to, changed);
-            // The series now ends earlier. The time of the answer keeps later changes from saying that again.
-            else if (!date.IsCancelled)
-                yield return new(EventNotices.DateCancelled, to, Uuid7.TimeOf(answer.Id), day);
-        }
-        if (plan.State != EventPlan.Planned || !plan.HasDate(day))
+            // The series has lost the date. Later changes do not say that again, and an earlier cancellation has the same cause.
+            var cancellation = turn is { IsCancelled: true } ? turn : null;
+            if (isNews && cancellation?.By != to)
+                yield return new(EventNotices.DateCancelled, to, Uuid7.TimeOf(cancellation?.Id ?? answer.Id), day);
             yield break;
-        if (
-            plan.Repeats is not null
-            && TurnOf(changes.FindAll(change => change.Day == day), now) is { } turn
-            && turn.By != to
-            && (turn.IsCancelled || RowOrder.IsAfter(turn.Id, answer.Id))
-        )
+        }
+        if (isNews && RowOrder.IsAfter(stored.Id, answer.Id))
+            yield return new(plan.State == EventPlan.Planned ? EventNotices.Changed : EventNotices.Cancelled, to, changed);
+        if (plan.State != EventPlan.Planned)
+            yield break;
+        if (plan.Repeats is not null && turn is not null && turn.By != to && (turn.IsCancelled || RowOrder.IsAfter(turn.Id, answer.Id)))
             yield return new(turn.IsCancelled ? EventNotices.DateCancelled : EventNotices.DateRestored, to, Uuid7.TimeOf(turn.Id), day);
         var answered = Uuid7.TimeOf(answer.Id);
         var due = date.StartsAt - (answered < date.StartsAt - Early ? Early : Late);

@@ -1,4 +1,6 @@
 using System.Security.Claims;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -7,7 +9,14 @@ using Connect.BoardWeb.Reading.Notifications;
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>Adds the title, the time and the place to notifications, as far as the reader can see them now.</summary>
-internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, MovedPlaces moved, TimeProvider time) : INoticeDetails
+internal sealed class EventNoticeDetails(
+    PostReader posts,
+    TopicReader topics,
+    MovedPlaces moved,
+    BoardDatabase database,
+    ChangeFeed feed,
+    TimeProvider time
+) : INoticeDetails
 {
     public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
     {
@@ -18,7 +27,7 @@ internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, M
             if (await moved.FindShownAsync(id, user, cancel) is { } copy)
                 found[id] = copy;
         var places = await topics.FindAsync([.. found.Values.Select(post => post.Topic).Distinct()], user, cancel);
-        return items.ConvertAll(Described);
+        return (await WithDaysAsync(items, cancel)).ConvertAll(Described);
 
         Notification Described(Notification item)
         {
@@ -30,12 +39,23 @@ internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, M
     }
 
     private static Guid? PostOf(Notification item) =>
-        item.Kind.StartsWith("event-", StringComparison.Ordinal) ? EventNotices.SubjectOf(item.Item)?.Post : null;
+        item.Kind.StartsWith("event-", StringComparison.Ordinal) && Guid.TryParse(item.Item, out var post) ? post : null;
+
+    /// <summary>The topic of a notice about an event is its account, and the post is its cause.</summary>
+    private async Task<List<Notification>> WithDaysAsync(List<Notification> items, CancellationToken cancel)
+    {
+        if (items.FindAll(LacksDay) is not [var first, ..] dated)
+            return items;
+        var days = await database.ReadAsync(c => SeriesTables.DaysOfNotices(c, feed, first.Topic, dated.Select(n => n.Post)), cancel);
+        return items.ConvertAll(item => LacksDay(item) ? item with { Day = days[item.Post].FirstOrDefault() } : item);
+
+        static bool LacksDay(Notification item) => item is { Day: null, Notice: { } kind } && EventNotices.OfDates.Contains(kind);
+    }
 
     /// <summary>Null if another event has followed the cancelled one.</summary>
     private string? WordsOf(Notification item, EventPlan plan)
     {
-        if (EventNotices.SubjectOf(item.Item)?.Day is { } day)
+        if (item.Day is { } day)
             return plan.On(day).WhenAndWhere();
         return plan.IsCancelled || item.Notice != EventNotices.Cancelled ? plan.InWords(time.GetUtcNow()) : null;
     }

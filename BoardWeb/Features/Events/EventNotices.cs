@@ -24,6 +24,7 @@ internal sealed class EventNotices(
     PostReader posts,
     MovedPlaces moved,
     AccountReader accounts,
+    ReaderTopics readers,
     TopicDirectory directory,
     BoardDatabase database,
     ChangeFeed feed,
@@ -45,6 +46,8 @@ internal sealed class EventNotices(
         DateCancelled = Reminder with { Name = "event-skip", Text = () => T["Events.DateWasCancelled"] },
         DateRestored = Reminder with { Name = "event-back", Text = () => T["Events.DateWasRestored"] };
 
+    public static readonly IReadOnlyList<NoticeKind> OfDates = [DateReminder, DateCancelled, DateRestored];
+
     /// <summary>The number of notifications in one query and one transaction.</summary>
     private const int AtOnce = 200;
 
@@ -56,21 +59,14 @@ internal sealed class EventNotices(
 
     public IEnumerable<Job> Jobs => [Job.Every("event reminders", TimeSpan.FromMinutes(1), RunAsync)];
 
-    /// <summary>Reads the item of a notification: its post, and for one date of a series a space and the day.</summary>
-    public static (Guid Post, DateOnly? Day)? SubjectOf(string? item) =>
-        item?.Split(' ') is [var first, ..] parts && Guid.TryParse(first, out var post)
-            ? (post, Repetition.DayOf(parts.ElementAtOrDefault(1)))
-            : null;
+    private static string AddressOf(Guid account, string item) => Guid.TryParse(item, out var post) ? $"/p/{post}/event" : "/events";
 
-    private static string ItemOf(Guid post, DateOnly? day) => day is null ? $"{post}" : $"{post:N} {Repetition.TextOf(day)}";
-
-    private static string AddressOf(Guid account, string item) =>
-        SubjectOf(item) switch
-        {
-            null => "/events",
-            (var post, null) => $"/p/{post}/event",
-            var (post, day) => $"/p/{post}/event?date={Repetition.TextOf(day)}",
-        };
+    private static IEnumerable<NewRow> Rows(Func<Guid> next, DueNotice due, Guid cause, Guid post)
+    {
+        yield return due.Kind.For(next(), due.To, cause).With("named", $"{post}");
+        if (due.Day is not null)
+            yield return new NewRow(next(), CoreTables.NoticeDate, [due.To, cause, Repetition.TextOf(due.Day)]);
+    }
 
     private async Task RunAsync(CancellationToken cancel)
     {
@@ -79,7 +75,8 @@ internal sealed class EventNotices(
             return;
         var (now, told) = (time.GetUtcNow(), new HashSet<(StoredEvent, long)>());
         var recent = events.Since(now).Union(events.Dated.Where(each => now < Uuid7.TimeOf(each.Id) + AfterEnd));
-        foreach (var stored in recent.Where(MayTell))
+        var namesDates = writes.AllHave(CoreTables.NoticeDate.Step);
+        foreach (var stored in recent.Where(each => MayTell(each) && (namesDates || !each.Plan.IsDated)))
         {
             var version = (stored, attendance.VersionOf(stored.Post));
             if (!stored.IsPublic && !_told.Contains(version))
@@ -135,7 +132,7 @@ internal sealed class EventNotices(
     {
         var rows = EventTable.History(connection, feed, stored.Post);
         var present = stored.Plan.State == EventPlan.Planned ? stored : EndOf(rows) ?? stored;
-        var changes = SeriesTables.Changes(connection, feed, stored.Plan.Repeats is null ? [] : [stored.Post]);
+        var changes = SeriesTables.Changes(connection, feed, stored.Plan.IsDated ? [stored.Post] : []);
         var due = Attendance
             .Counting(attendance.Of(connection, [stored.Post]), present.Plan)
             .SelectMany(answer => DueNotices.For(answer, present, changes, now))
@@ -155,17 +152,21 @@ internal sealed class EventNotices(
             return;
         var all =
             from due in (await database.ReadAsync(c => ReadDue(c, stored, now), cancel)).Distinct()
-            select (due.Kind, due.To, Cause: due.CauseIn(PostEvent.KeyOf(post)), Item: ItemOf(post.Id, due.Day));
+            select (Notice: due, Cause: due.CauseIn(PostEvent.KeyOf(post)));
         foreach (var some in all.Chunk(AtOnce))
         {
             var sql = $"SELECT text_id FROM mention WHERE text_id IN ({EventTable.ListOf(some.Select(due => due.Cause))})";
             var written = await database.ReadAsync(c => c.QueryOnce<byte[]>(sql), cancel);
-            var missing = some.ExceptBy(written.Select(Ids.Of), due => due.Cause).ToLookup(due => due.To);
-            var people = await accounts.FindAsync([.. missing.Select(of => of.Key)], cancel);
-            if (people.Where(CanRead).SelectMany(person => missing[person.Id]).ToList() is [_, ..] notices)
-                await writes.WriteAsync(
-                    new(next => notices.ConvertAll(due => due.Kind.For(next(), due.To, due.Cause).With("named", due.Item)))
-                );
+            var missing = some.ExceptBy(written.Select(Ids.Of), due => due.Cause).ToLookup(due => due.Notice.To);
+            var people = (await accounts.FindAsync([.. missing.Select(of => of.Key)], cancel)).Where(CanRead).ToList();
+            var chosen = await readers.OfAsync(people.Select(person => (person.Id, post.Topic)), cancel);
+            var wanted =
+                from person in people
+                from due in missing[person.Id]
+                where due.Notice.IgnoresMute || chosen.GetValueOrDefault((person.Id, post.Topic)).Level != NotificationLevel.Mute
+                select due;
+            if (wanted.ToList() is [_, ..] notices)
+                await writes.WriteAsync(new(next => [.. notices.SelectMany(due => Rows(next, due.Notice, due.Cause, post.Id))]));
         }
 
         bool CanRead(AccountView person) =>

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Decisions;
@@ -19,26 +20,41 @@ internal sealed class EventUndoing(PostReader posts, ChangeFeed feed) : IUndoRul
         {
             if (post.IsErased || post.DetailOf<PostEvent>() is not { } present)
                 continue;
-            var changes = await scope.Database.ReadAsync(c => SeriesTables.Changes(c, feed, [post.Id]), cancel);
-            steps.AddRange(changes.GroupBy(row => row.Day).Select(day => StepOf(scope, post, day, entries[post.Id])).OfType<UndoStep>());
             var rows = await scope.Database.ReadAsync(c => EventTable.History(c, feed, post.Id), cancel);
-            var values = rows.Select(row => scope.ValueOf(row.Id, row.By, EventTable.TextOf(row.Plan)));
-            if (Reversal.Of(post.Id, "event", values) is not { } found)
-                continue;
-            var undo = found with { Entries = [.. entries[post.Id]] };
-            var kept = rows.TakeWhile(row => row.Id != undo.Rows.First).LastOrDefault();
             var rounds = await scope.Database.ReadAsync(c => AnswerRounds.OfEvents.Read(c, feed, [post.Id]), cancel);
-            var (earlier, back) = (kept?.Plan ?? present.Plan.AsRemoved(), AnswerRounds.StartToRestore(rounds, kept?.Id));
-            var isMoved = IsMoved(post, undo);
-            var step = undo.ToStep(work => PlanAsync(work, post, earlier, back, undo.Rows.First), isMoved ? T["Events.NotRewound"] : null);
-            steps.Add(step with { Note = step.Note ?? T["Events.Rewound"] });
+            DateTimeOffset? restored = null;
+            if (Reversal.Of(post.Id, "event", rows.Select(row => scope.ValueOf(row.Id, row.By, TextOf(row, rounds)))) is { } found)
+            {
+                var undo = found with { Entries = [.. entries[post.Id]] };
+                var kept = rows.TakeWhile(row => row.Id != undo.Rows.First).LastOrDefault();
+                var (earlier, back) = (kept?.Plan ?? present.Plan.AsRemoved(), AnswerRounds.StartToRestore(rounds, kept?.Id));
+                var step = StepOf(post, undo, work => PlanAsync(work, post, earlier, back, undo.Rows.First));
+                steps.Add(step);
+                restored = step.State == UndoState.Possible ? back : null;
+            }
+            // The cancelled dates of a removed event return with it.
+            var changes = await scope.Database.ReadAsync(c => SeriesTables.Changes(c, feed, [post.Id], restored), cancel);
+            steps.AddRange(changes.GroupBy(row => row.Day).Select(day => StepOf(scope, post, day, entries[post.Id])).OfType<UndoStep>());
         }
         return steps;
     }
 
-    /// <summary>A move copies only the latest row.</summary>
-    private static bool IsMoved(PostView post, Reversal undo) =>
-        post.State.Deleted is { IsMoveAway: true } || (post.State.Move is not null && undo.Earlier is null);
+    /// <summary>The same plan is another event if it began anew, without its answers and cancelled dates.</summary>
+    private static string TextOf(StoredEvent row, List<AnswerRound> rounds)
+    {
+        var start = AnswerRounds.StartOf(rounds.Where(round => RowOrder.IsAfter(row.Id, round.Id)));
+        return row.Plan.IsShown ? $"{EventTable.TextOf(row.Plan)} {start:O}" : "";
+    }
+
+    /// <summary>A move copies only the latest row, so what was before it is unknown.</summary>
+    private static UndoStep StepOf(PostView post, Reversal undo, Func<UndoWork, Task> plan)
+    {
+        var isMoved =
+            post.State.Deleted is { IsMoveAway: true }
+            || (undo.Earlier is null && post.State.Move is { } move && RowOrder.IsAfter(move.Id, undo.Rows.First));
+        var step = undo.ToStep(plan, isMoved ? T["Events.NotRewound"] : null);
+        return step with { Note = step.Note ?? T["Events.Rewound"] };
+    }
 
     /// <summary>For the changes of one date; null if the rewind covers none of them.</summary>
     private static UndoStep? StepOf(UndoScope scope, PostView post, IGrouping<DateOnly, DateChange> changes, IEnumerable<Decision> entries)
@@ -47,8 +63,7 @@ internal sealed class EventUndoing(PostReader posts, ChangeFeed feed) : IUndoRul
         if (Reversal.Of(post.Id, $"event {Repetition.TextOf(changes.Key)}", values) is not { } found)
             return null;
         var undo = found with { Entries = [.. entries] };
-        var step = undo.ToStep(Plan, IsMoved(post, undo) ? T["Events.NotRewound"] : null);
-        return step with { Note = step.Note ?? T["Events.Rewound"] };
+        return StepOf(post, undo, Plan);
 
         Task Plan(UndoWork work)
         {

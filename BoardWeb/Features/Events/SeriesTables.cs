@@ -71,14 +71,20 @@ internal static class SeriesTables
     }
 
     /// <summary>Oldest first. Those of an event that was removed do not count for the next one.</summary>
-    public static List<DateChange> Changes(DbConnection connection, ChangeFeed feed, IReadOnlyCollection<Guid> posts)
+    /// <param name="since">The start of another round than the present one.</param>
+    public static List<DateChange> Changes(
+        DbConnection connection,
+        ChangeFeed feed,
+        IReadOnlyCollection<Guid> posts,
+        DateTimeOffset? since = null
+    )
     {
         if (posts.Count == 0 || !feed.Has(CoreTables.EventDate))
             return [];
+        var isInRound = since is { } start ? $"d.id >= 0x{Uuid7.LowestAt(start):N}" : AnswerRounds.OfEvents.Includes(feed, "d");
         var sql = $"""
             SELECT id, post_id, author_id, day, cancelled FROM event_date d
-            WHERE post_id IN ({EventTable.ListOf(posts)}) AND {ValidId.Is("d.id")} AND {AnswerRounds.OfEvents.Includes(feed, "d")}
-            ORDER BY id
+            WHERE post_id IN ({EventTable.ListOf(posts)}) AND {ValidId.Is("d.id")} AND {isInRound} ORDER BY id
             """;
         return
         [
@@ -87,6 +93,14 @@ internal static class SeriesTables
             where day is not null
             select new DateChange(Ids.Of(row.Id), Ids.Of(row.Post), Ids.Of(row.By), day.Value, row.IsCancelled),
         ];
+    }
+
+    /// <summary>The days of some notifications of one account, by their causes.</summary>
+    public static ILookup<Guid, DateOnly?> DaysOfNotices(DbConnection connection, ChangeFeed feed, Guid account, IEnumerable<Guid> causes)
+    {
+        var sql = $"SELECT cause_id, day FROM notice_date WHERE account_id = 0x{account:N} AND cause_id IN ({EventTable.ListOf(causes)})";
+        var rows = feed.Has(CoreTables.NoticeDate) ? connection.QueryOnce<(byte[] Cause, string Day)>(sql) : [];
+        return rows.ToLookup(row => Ids.Of(row.Cause), row => Repetition.DayOf(row.Day));
     }
 
     /// <summary>The day that a row of one of these tables is about; null if none has the row.</summary>

@@ -21,6 +21,7 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
     private static readonly Table[] OfNotifications =
     [
         CoreTables.Mention,
+        CoreTables.NoticeDate,
         CoreTables.ReadMark,
         CoreTables.UnreadMark,
         CoreTables.Attention,

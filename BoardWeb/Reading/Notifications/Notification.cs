@@ -61,7 +61,7 @@ public sealed record Notification(
         this switch
         {
             { Kind: NotificationKind.Account } => AccountNotices.AddressOf(Decision!),
-            { Notice: { } notice } => notice.AddressOf(Topic, Item!),
+            { Notice: { } notice } => notice.AddressOf(Topic, Item!) + (Day is { } day ? $"?date={day:O}" : ""),
             _ => PostAddress,
         };
 
@@ -70,6 +70,9 @@ public sealed record Notification(
 
     /// <summary>What a <see cref="Notice"/> is about.</summary>
     public string? Item { get; init; }
+
+    /// <summary>The date of its <see cref="Item"/>, if a <see cref="Notice"/> is about one of several.</summary>
+    public DateOnly? Day { get; init; }
 
     /// <summary>The account that caused a <see cref="Notice"/>.</summary>
     public Guid Author { get; init; }

@@ -98,7 +98,7 @@ internal sealed partial class Rights(Step step)
             "act" => row["account_id"] == Me.Account ? row["maker_id"] == (Me.Giver ?? "") : !Me.IsSignedIn || IsSelf(row["account_id"]),
             // They accompany other rows, which are judged.
             "mention" or "restriction" or "import_note" => step.Rows.Exists(other => other.Table != row.Table),
-            "topic_view" => false, // only the job writes it, and never a request
+            "topic_view" or "notice_date" => false, // only jobs write them, and never a request
             // They only count what was tried or sent.
             "wrong_password" or "used_code" or "mail_log" => true,
             _ => false,
