@@ -36,6 +36,22 @@ public sealed class AddedAnewTests(MariaDbStage mariaDb, MySqlStage mysql)
             mona.CallAsync($"PUT posts/{post}/poll", new PollBody(question, ["Yes", "No"], DiscardVotes: true));
     }
 
+    [Fact]
+    public async Task A_rewind_removes_a_poll_that_was_added_after_a_move()
+    {
+        using var ada = await TestAccount.NewAsync(mariaDb, mariaDb.A, "administrator");
+        using var mona = await TestAccount.NewAsync(mariaDb, mariaDb.A, "moderator");
+        using var ann = await TestAccount.NewAsync(mariaDb, mariaDb.A);
+        var (topic, post) = await ann.TopicAsync("general", "Tea");
+        await ada.CallAsync($"POST topics/{topic}/move", new { title = "Moved", channel = "general" });
+        var address = $"posts/{(await ada.CallAsync($"GET posts/{post}"))["movedTo"]}/poll";
+        await mona.CallAsync($"PUT {address}", new PollBody("Mud?", ["Yes", "No"]));
+
+        await IdeaTests.RewindAsync(ada, mona);
+
+        await ada.RefusedAsync(404, $"GET {address}");
+    }
+
     [Theory, InlineData("event"), InlineData("poll")]
     public async Task During_an_upgrade_nothing_is_added_anew_over_earlier_answers(string part)
     {

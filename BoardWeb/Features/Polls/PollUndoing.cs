@@ -2,6 +2,7 @@ using System.Text.Json;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing;
@@ -31,8 +32,8 @@ internal sealed class PollUndoing(PostReader posts, ChangeFeed feed) : IUndoRule
                     continue;
                 var (undo, earlier) = (found with { Entries = [.. entries[post.Id]] }, kind.TakeWhile(r => r.Id != found.Rows.First));
                 // A move copies only the latest rows, and a new wording would replace an imported result.
-                var isMoved =
-                    post.State.Deleted is { IsMoveAway: true } || (post.State.Move is not null && undo.Earlier is null && !kind.Key);
+                var isCopy = post.State.Move is { } move && RowOrder.IsAfter(move.Id, undo.Rows.First);
+                var isMoved = post.State.Deleted is { IsMoveAway: true } || (isCopy && undo.Earlier is null && !kind.Key);
                 var whyNot = isMoved || rows.Exists(PollTable.IsTotals) ? T["Rewind.Not.Poll"] : null;
                 var kept = earlier.LastOrDefault();
                 var round = kind.Key ? null : AnswerRounds.StartToRestore(rounds, kept?.Id);
