@@ -1,10 +1,12 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Moderation.Spam;
 using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Publishing;
@@ -15,7 +17,10 @@ namespace Connect.BoardWeb.Publishing;
 /// <param name="AllowMoreReaders">The user has confirmed the question of <see cref="MoreReaders"/>.</param>
 public sealed record Selection(string? Action, IReadOnlyList<Guid> Ids, string? Reason, Guid? Channel, bool AllowMoreReaders)
 {
-    public int MaxIds { get; init; } = Selections.MaxIds;
+    /// <summary>The posts are those of a <see cref="Wave"/>, so some can be public.</summary>
+    public bool IsWave { get; init; }
+
+    public int MaxIds => IsWave ? Wave.MaxListed : Selections.MaxIds;
 }
 
 public static class SelectionAction
@@ -87,6 +92,7 @@ public sealed class Selections(
                 {
                     SelectionAction.RemoveAuthors => PlanRemovalsAsync(plan, user, ids, cancel),
                     SelectionAction.Close => PlanClosingAsync(plan, user, ids, cancel),
+                    SelectionAction.Approve when selection.IsWave => PlanWaveApprovalAsync(plan, user, ids, selection, cancel),
                     SelectionAction.Approve or SelectionAction.Reject => PlanReviewsAsync(plan, user, ids, selection, cancel),
                     SelectionAction.Delete or SelectionAction.Restore => PlanPostsAsync(plan, user, ids, selection, cancel),
                     _ => PlanTopicsAsync(plan, user, ids, selection, cancel),
@@ -152,6 +158,22 @@ public sealed class Selections(
                 plan.Rows.Add(rows);
         }
         return null;
+    }
+
+    /// <summary>A wave shows the reports of its posts, so its approval closes them. Its public posts need nothing else.</summary>
+    private async Task<Refusal?> PlanWaveApprovalAsync(
+        ModerationPlan plan,
+        ClaimsPrincipal user,
+        List<Guid> ids,
+        Selection selection,
+        CancellationToken cancel
+    )
+    {
+        var found = (await ModeratedAsync(ids, user, cancel)).Values;
+        // The approval of a post that its reports have held closes them itself.
+        List<Guid> others = [.. found.Where(post => post.Approval?.Value != Approval.OfReports).Select(post => post.Id)];
+        plan.Close(await reports.OpenAmongAsync(others, user, cancel));
+        return await PlanReviewsAsync(plan, user, [.. found.Where(post => post.IsHeld).Select(post => post.Id)], selection, cancel);
     }
 
     private async Task<Refusal?> PlanClosingAsync(ModerationPlan plan, ClaimsPrincipal user, List<Guid> ids, CancellationToken cancel)

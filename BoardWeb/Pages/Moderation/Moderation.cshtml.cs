@@ -44,6 +44,9 @@ public sealed class ModerationModel(
 
     public IReadOnlyList<(PostView Post, IReadOnlyList<Report> Reports)> Queue { get; private set; } = [];
 
+    /// <summary>The open reports of the posts in <see cref="Waves"/>, by post. They are not in <see cref="Queue"/>.</summary>
+    public Dictionary<Guid, IReadOnlyList<Report>> ReportsInWaves { get; private set; } = [];
+
     /// <summary>The topics of the reported posts.</summary>
     public IReadOnlyDictionary<Guid, TopicView> Topics { get; private set; } = new Dictionary<Guid, TopicView>();
 
@@ -70,13 +73,7 @@ public sealed class ModerationModel(
 
     public Task<IActionResult> OnPostSelectionAsync(CancellationToken cancel) => ActAsync(cancel);
 
-    /// <summary>Acts on the selected posts of a wave. Its public posts need no approval.</summary>
-    public async Task<IActionResult> OnPostWaveAsync(CancellationToken cancel)
-    {
-        if (Act == SelectionAction.Approve && Selected.Count <= Wave.MaxListed)
-            Selected = [.. (await posts.FindAsync(Selected, User, cancel)).Values.Where(post => post.IsHeld).Select(post => post.Id)];
-        return await ActAsync(cancel, Wave.MaxListed);
-    }
+    public Task<IActionResult> OnPostWaveAsync(CancellationToken cancel) => ActAsync(cancel, isWave: true);
 
     protected override async Task<bool> LoadAsync(CancellationToken cancel)
     {
@@ -95,6 +92,9 @@ public sealed class ModerationModel(
         Topics = (await topics.FindAsync([.. found.Values.Select(p => p.Topic).Distinct()], User, cancel)).ToDictionary(t => t.Id);
         Queue = [.. open.Where(g => found.ContainsKey(g.Key)).Select(g => (found[g.Key], (IReadOnlyList<Report>)[.. g]))];
         Copies = await copies.OfAsync([.. Queue.SelectMany(item => item.Reports, (_, report) => report.Id)], cancel);
+        var inWaves = Waves.SelectMany(wave => wave.Listed, (_, listed) => listed.Post.Id).ToHashSet();
+        ReportsInWaves = Queue.Where(item => inWaves.Contains(item.Post.Id)).ToDictionary(item => item.Post.Id, item => item.Reports);
+        Queue = [.. Queue.Where(item => !inWaves.Contains(item.Post.Id))];
         // A post that its reports have held is listed once, with them.
         HeldByReports =
         [

@@ -100,11 +100,11 @@ public abstract class SelectionPage : BoardPage
     /// <summary>Reads the list; false if it does not exist.</summary>
     protected abstract Task<bool> LoadAsync(CancellationToken cancel);
 
-    protected async Task<IActionResult> ActAsync(CancellationToken cancel, int maxIds = Selections.MaxIds)
+    protected async Task<IActionResult> ActAsync(CancellationToken cancel, bool isWave = false)
     {
         var services = HttpContext.RequestServices;
         var channel = To is { } id ? await services.GetRequiredService<ChannelReader>().FindAsync(id, User, cancel) : null;
-        var selection = new Selection(Act, Selected, Reason, channel?.Id, AllowMoreReaders) { MaxIds = maxIds };
+        var selection = new Selection(Act, Selected, Reason, channel?.Id, AllowMoreReaders) { IsWave = isWave };
         return await AnswerAsync(await services.GetRequiredService<Selections>().ActAsync(User, selection, cancel), cancel);
     }
 
