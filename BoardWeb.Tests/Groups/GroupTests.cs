@@ -121,6 +121,26 @@ public sealed class GroupTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task Ticks_do_not_count_towards_the_limit_of_mentions_and_other_edits_do()
+    {
+        using var ann = await Reader.NewAsync(ring);
+        var (group, topic, posts) = (await ring.GroupAsync(ann), await ring.TopicInAsync("general"), new List<string>());
+        for (var i = 0; i < GroupMentions.MaxPosts; i++)
+        {
+            var post = (await ring.AdminAsync($"POST topics/{topic}/posts", $"{{'body':'- [ ] @{group.Name} {i}'}}"))["id"];
+            posts.Add($"posts/{post}");
+            await ring.AdminAsync($"PUT {posts[i]}/shared");
+            await ann.CallAsync($"PUT {posts[i]}", new { body = $"- [x] @{group.Name} {i}" });
+        }
+        await ann.PostAsync(topic, $"@{group.Name}");
+
+        foreach (var post in posts.Skip(1))
+            await ann.CallAsync($"PUT {post}", new { body = $"- [x] @{group.Name} soup" });
+        await ann.Api.ExpectAsync(429, $"POST topics/{topic}/posts", $"{{'body':'@{group.Name} again'}}");
+        await ann.CallAsync($"PUT {posts[0]}", new { body = $"- [ ] @{group.Name} 0" });
+    }
+
+    [Fact]
     public async Task A_new_member_sees_no_earlier_versions_and_no_hidden_group_and_a_closed_account_leaves()
     {
         using var ann = await Reader.NewAsync(ring);

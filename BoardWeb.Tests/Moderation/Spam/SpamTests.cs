@@ -66,6 +66,24 @@ public sealed class SpamTests(SpamBoard board)
         Assert.Equal(9, await PublicAmongAsync([.. posts, await PostAsync(topic)]));
     }
 
+    [Theory, InlineData("approve"), InlineData("remove-authors")]
+    public async Task A_reported_post_is_listed_only_in_its_wave_whose_decision_settles_the_report(string action)
+    {
+        var (topic, moderator) = (await board.TopicAsync(), await board.PersonAsync(role: Roles.Moderator));
+        var (published, reason) = (await PostAsync(topic), $"Seen {PageTests.Unique()}");
+        // The queue shows the largest waves, and other tests leave small ones.
+        for (var i = 0; i < 4; i++)
+            await PostAsync(topic);
+        await board.SendAsync(await board.PersonAsync(), $"posts/{published}/reports", new { reason });
+
+        var queue = await moderator.Browser.GoAsync("/moderation");
+        var row = Assert.Single(queue.QuerySelectorAll($"input[value='{published}']")).Closest(".wave details[open] li");
+        Assert.Contains(reason, row!.TextContent, StringComparison.Ordinal);
+
+        await DecideAsync(moderator.Browser, published, action);
+        Assert.DoesNotContain(reason, await Api.TextAsync("GET reports"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task An_edit_cannot_bring_in_a_copy_but_the_original_can_be_corrected()
     {
@@ -119,6 +137,18 @@ public sealed class SpamTests(SpamBoard board)
         await Api.CallAsync($"PUT posts/{post}", new { body = edited }, (await board.PersonAsync()).Token);
         await Api.CallAsync($"PUT posts/{post}", new { body = $"{edited} https://more.example/" }, (await board.PersonAsync()).Token);
         Assert.False(await board.IsPublicAsync(await PostAsync(topic)));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task The_link_of_a_member_or_of_an_approved_post_stays_known_after_a_newcomer_ticks_a_task(bool isApproved)
+    {
+        var (topic, ticker, list) = (await board.TopicAsync(), await board.PersonAsync(), $"{_text}\n\n- [ ] soup");
+        if (isApproved)
+            await PostAsync(topic);
+        var post = isApproved ? await board.ReplyAsync(ticker, topic, list) : (await Api.TopicAsync("general", list)).Post;
+        await (isApproved ? Api.CallAsync($"POST waiting/{post}/approve", new { }) : Api.CallAsync($"PUT posts/{post}/shared"));
+        await Api.CallAsync($"PUT posts/{post}", new { body = $"{_text}\n\n- [x] soup" }, ticker.Token);
+        Assert.Equal(2, await PublicAmongAsync([await PostAsync(topic), await PostAsync(topic)]));
     }
 
     [Fact]

@@ -20,7 +20,7 @@ internal sealed record ComparedPost(
     bool HasClosedAuthor
 )
 {
-    /// <summary>Its text is not the one that was reviewed.</summary>
+    /// <summary>Its words are not those that were reviewed.</summary>
     public bool IsEditedSinceReview { get; init; }
 
     public string Original { get; init; } = Body;
@@ -55,7 +55,7 @@ internal static class ComparedPosts
         var rows = connection.QueryOnce<(byte[] Id, byte[] Subject, string Body, bool IsSpared, bool IsOpen)>(sql);
         var states = PostRevisions.Of(connection, [.. posts], null);
         var reviews = decisions.History(connection, rows.Select(r => Ids.Of(r.Subject)), DecisionProperty.Review).ToLookup(d => d.Subject);
-        var contributions = PostRevisions.Contributions(connection, [.. states.Values.Select(state => state.Edit?.Post).OfType<Guid>()]);
+        var edits = PostEdits.Of(connection, [.. states.Values.Select(state => state.Edit?.Post).OfType<Guid>()]);
         var found = new Dictionary<Guid, ComparedPost>();
         foreach (var row in rows)
         {
@@ -73,9 +73,9 @@ internal static class ComparedPosts
                 HasClosedAuthor: !row.IsOpen
             )
             {
-                IsEditedSinceReview = RowOrder.IsAfter(state.Edit?.Id ?? Guid.Empty, reviews[subject].LastOrDefault()?.Id ?? Guid.Empty),
+                IsEditedSinceReview = RowOrder.IsAfter(edits.SourceOf(state.Edit), reviews[subject].LastOrDefault()?.Id ?? Guid.Empty),
                 Original = row.Body,
-                Contributions = [.. contributions[state.Edit?.Post ?? id]],
+                Contributions = [.. edits.ContributionsTo(state.Edit?.Post ?? id)],
             };
         }
         return found;

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
@@ -95,7 +96,7 @@ public sealed class GroupMentions(GroupDirectory groups, AccountReader accounts,
         var (viewer, now) = (Viewer.Of(user), time.GetUtcNow());
         var added = GroupsIn(table, MarkdownText.MentionsIn(body)).Except(GroupsIn(table, MarkdownText.MentionsIn(before)));
         foreach (var group in added.Where(group => table.MayMention(viewer, group)))
-            if (await OldestCountedAsync(group, viewer.Account!.Value, now, cancel) is { } oldest)
+            if (await database.ReadAsync(c => OldestCounted(c, group, viewer.Account!.Value, now), cancel) is { } oldest)
                 return new(
                     StatusCodes.Status429TooManyRequests,
                     [("body", T["Groups.MentionedTooOften", group.Name, MaxPosts])],
@@ -109,24 +110,30 @@ public sealed class GroupMentions(GroupDirectory groups, AccountReader accounts,
 
     /// <summary>The mention that must become old before the author can make another; null if they are below the limit. The rows count, so
     /// the limit holds for all nodes together.</summary>
-    private Task<Guid?> OldestCountedAsync(Group group, Guid author, DateTimeOffset now, CancellationToken cancel) =>
-        database.ReadAsync(
-            c =>
-                Ids.OrNull(
-                    c.QueryFirstOrDefault<byte[]?>(
-                        $"""
-                        SELECT MIN(id) FROM mention WHERE account_id = @mentioned AND id > @since AND author_id = @author
-                          AND id <= @last GROUP BY post_id ORDER BY 1 DESC LIMIT 1 OFFSET {MaxPosts - 1}
-                        """,
-                        new
-                        {
-                            mentioned = Ids.Bytes(group.Id),
-                            since = Ids.Bytes(Uuid7.LowestAt(now - Period)),
-                            last = Ids.Bytes(Uuid7.Horizon(now)),
-                            author = Ids.Bytes(author),
-                        }
-                    )
-                ),
-            cancel
-        );
+    private static Guid? OldestCounted(DbConnection connection, Group group, Guid author, DateTimeOffset now)
+    {
+        var rows = connection
+            .Query<(byte[] Id, byte[] Post, byte[] Text)>(
+                """
+                SELECT id, post_id, text_id FROM mention WHERE account_id = @mentioned AND id > @since AND author_id = @author
+                  AND id <= @last ORDER BY id
+                """,
+                new
+                {
+                    mentioned = Ids.Bytes(group.Id),
+                    since = Ids.Bytes(Uuid7.LowestAt(now - Period)),
+                    last = Ids.Bytes(Uuid7.Horizon(now)),
+                    author = Ids.Bytes(author),
+                }
+            )
+            .Select(row => (Id: Ids.Of(row.Id), Post: Ids.Of(row.Post), Text: Ids.Of(row.Text)))
+            .ToList();
+        Guid[] posts = [.. rows.Select(row => row.Post).Distinct()];
+        if (posts.Length < MaxPosts)
+            return null;
+        // A tick repeats the mentions of its text, and notifies nobody.
+        var edits = PostEdits.Of(connection, posts);
+        var counted = rows.Where(row => !edits.IsTick(row.Text)).DistinctBy(row => row.Post).ToList();
+        return counted.Count < MaxPosts ? null : counted[^MaxPosts].Id;
+    }
 }

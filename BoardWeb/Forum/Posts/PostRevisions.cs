@@ -102,6 +102,9 @@ public static class PostRevisions
           AND (p.body = r.body OR r.body <=> ({LastText("l.author_id = p.author_id")})))
         """;
 
+    private static readonly string WithCoauthors =
+        $"SELECT DISTINCT r.post_id FROM post_revision r WHERE r.post_id IN {PreparedSql.List} AND {CoauthorMark.IsOn("r.id")}";
+
     /// <summary>The changes of each of these posts. Posts without changes are left out.</summary>
     /// <param name="authors">Gives the names, if those of the feed's last step are enough.</param>
     public static IReadOnlyDictionary<Guid, PostState> Of(DbConnection connection, IReadOnlyCollection<Guid> posts, Authors? authors = null)
@@ -127,15 +130,19 @@ public static class PostRevisions
             var edits = copies.Select(copy => copy.Id).Union([post]).SelectMany(id => editors[id]).Where(edit => edit.Body == text);
             states[post] = states[post] with { Editor = RowOrder.Latest(edits, edit => edit.Id) };
         }
-        foreach (var (post, state) in states.ToList())
+        List<(Guid Post, List<Guid> Places, string Text)> withTasks = [];
+        foreach (var (post, state) in states)
         {
             var copies = families.GetValueOrDefault(post)?.Posts ?? [];
             if ((state.Edit?.Body ?? copies.FirstOrDefault(copy => copy.Id == post)?.Body) is { } text && TaskLines.MayBeIn(text))
-            {
-                List<Guid> places = [.. copies.Select(copy => copy.Id).Union([post])];
-                states[post] = state with { Editor = EditorBeforeTicks(connection, places, text, state.Editor) };
-            }
+                withTasks.Add((post, copies.Select(copy => copy.Id).Union([post]).ToList(), text));
         }
+        if (withTasks.Count == 0)
+            return states;
+        // Only a coauthor can be the editor, so the other posts need no history.
+        var coauthored = connection.QueryAmong(WithCoauthors, [.. withTasks.SelectMany(each => each.Places)], row => row.IdAt(0));
+        foreach (var (post, places, text) in withTasks.Where(each => each.Places.Exists(coauthored.Contains)))
+            states[post] = states[post] with { Editor = EditorBeforeTicks(connection, places, text, states[post].Editor) };
         return states;
     }
 
@@ -154,21 +161,6 @@ public static class PostRevisions
     /// <summary>All own revisions of these posts, oldest first.</summary>
     internal static List<Revision> Every(DbConnection connection, IEnumerable<Guid> posts) =>
         Read(connection, posts, "TRUE", "ORDER BY r.id");
-
-    /// <summary>For each shared post, the first edit of each contributor and whether their account is open; the latest first.</summary>
-    internal static ILookup<Guid, (Guid Id, Guid By, bool IsOpen)> Contributions(DbConnection connection, Guid[] posts)
-    {
-        var sql = $"""
-            SELECT r.post_id, r.id, r.author_id, ({NameQueries.IsOpen("r.author_id")}) AS is_open FROM post_revision r
-            WHERE r.post_id IN ({string.Join(',', posts.Select(id => $"0x{id:N}"))}) AND r.kind = '{RevisionKind.Edit}'
-              AND {ValidId.Is("r.id")} ORDER BY r.id
-            """;
-        var rows = posts.Length == 0 ? [] : connection.QueryOnce<(byte[] Post, byte[] Id, byte[] By, bool IsOpen)>(sql);
-        return rows.Where(row => CoauthorMark.IsContribution(Ids.Of(row.Id)))
-            .DistinctBy(row => (Ids.Of(row.Post), Ids.Of(row.By)))
-            .Reverse()
-            .ToLookup(row => Ids.Of(row.Post), row => (Ids.Of(row.Id), Ids.Of(row.By), row.IsOpen));
-    }
 
     /// <summary>The first texts of these posts.</summary>
     internal static Dictionary<Guid, string> Originals(DbConnection connection, IEnumerable<Guid> posts) =>

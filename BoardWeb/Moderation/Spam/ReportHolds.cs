@@ -61,7 +61,8 @@ public sealed class ReportHolds(
     private async Task HoldAsync(PostView post, CancellationToken cancel)
     {
         var subject = await database.ReadAsync(c => FirstPost.Of(c, post.Topic), cancel) == post.Id ? post.Topic : post.Id;
-        var sinceEdit = RowOrder.IsAfter("d.id", $"0x{post.State.Edit?.Id ?? Guid.Empty:N}");
+        var edits = await database.ReadAsync(c => PostEdits.Of(c, [post.State.Edit?.Post ?? post.Id]), cancel);
+        var sinceEdit = RowOrder.IsAfter("d.id", $"0x{edits.SourceOf(post.State.Edit):N}");
         var isReviewed = $"SELECT {Folding.Ever($"0x{subject:N}", DecisionProperty.Review, sinceEdit)}";
         if (await database.ReadAsync(c => c.QueryOnce<long>(isReviewed), cancel) is not [0])
             return;

@@ -1,0 +1,51 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Rows;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Forum.Posts;
+
+/// <summary>The edits of some posts, for rules that count words. An edit that only ticks tasks adds none.</summary>
+internal sealed class PostEdits
+{
+    private readonly ILookup<Guid, (Guid Id, Guid By, bool IsOpen)> _ofWords;
+    private readonly HashSet<Guid> _ticks;
+
+    private PostEdits(ILookup<Guid, (Guid Id, Guid By, bool IsOpen)> ofWords, HashSet<Guid> ticks) => (_ofWords, _ticks) = (ofWords, ticks);
+
+    /// <summary>It reads only the texts that may have tasks.</summary>
+    public static PostEdits Of(DbConnection connection, Guid[] posts)
+    {
+        var sql = $"""
+            SELECT r.post_id, r.id, r.author_id, ({NameQueries.IsOpen("r.author_id")}) AS is_open,
+              IF(r.body LIKE '%[_]%', LEFT(r.body, {PostRules.MaxBodyBytes}), '') AS body
+            FROM post_revision r
+            WHERE r.post_id IN ({string.Join(',', posts.Select(id => $"0x{id:N}"))}) AND r.kind = '{RevisionKind.Edit}'
+              AND {ValidId.Is("r.id")} ORDER BY r.id
+            """;
+        var rows = posts.Length == 0 ? [] : connection.QueryOnce<(byte[] Post, byte[] Id, byte[] By, bool IsOpen, string Body)>(sql);
+        List<Guid> withTasks = [.. rows.Where(row => TaskLines.MayBeIn(row.Body)).Select(row => Ids.Of(row.Post)).Distinct()];
+        var texts = withTasks.Count == 0 ? [] : PostRevisions.Originals(connection, withTasks);
+        HashSet<Guid> ticks = [];
+        foreach (var row in rows)
+        {
+            if (TaskLines.AreAllThatDiffers(texts.GetValueOrDefault(Ids.Of(row.Post), ""), row.Body))
+                ticks.Add(Ids.Of(row.Id));
+            texts[Ids.Of(row.Post)] = row.Body;
+        }
+        var ofWords = rows.Where(row => !ticks.Contains(Ids.Of(row.Id)));
+        return new(ofWords.ToLookup(row => Ids.Of(row.Post), row => (Ids.Of(row.Id), Ids.Of(row.By), row.IsOpen)), ticks);
+    }
+
+    public bool IsTick(Guid edit) => _ticks.Contains(edit);
+
+    /// <summary>The id of the edit that saved the words of this one; the empty id if they are those of the first text.</summary>
+    public Guid SourceOf(Revision? edit) =>
+        edit is not null && IsTick(edit.Id)
+            ? _ofWords[edit.Post].LastOrDefault(earlier => RowOrder.IsAfter(edit.Id, earlier.Id)).Id
+            : edit?.Id ?? Guid.Empty;
+
+    /// <summary>The first edit of each contributor to a shared post, and whether their account is open; the latest first.</summary>
+    public IEnumerable<(Guid Id, Guid By, bool IsOpen)> ContributionsTo(Guid post) =>
+        _ofWords[post].Where(edit => CoauthorMark.IsContribution(edit.Id)).DistinctBy(edit => edit.By).Reverse();
+}
