@@ -11,6 +11,7 @@ using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Tables;
 using Xunit;
+using static Connect.BoardWeb.Tests.Publishing.SimultaneousEditTests;
 
 namespace Connect.BoardWeb.Tests.Features;
 
@@ -303,7 +304,4 @@ public sealed class SharedPostTests(MariaDbStage ring, MySqlStage mysql)
 
         static Guid IdOf(char number) => Guid.Parse(new string(number, 32));
     }
-
-    private static async Task<string> TextAsync(TestAccount reader, Guid post) =>
-        $"{(await reader.CallAsync($"GET posts/{post}"))["body"]}";
 }

@@ -37,6 +37,7 @@ public sealed partial class BrowserTests
         await CheckAsync("event", await TopicAsync("general", "Open day"), "article.post", "23 going");
         foreach (var part in new[] { ".coauthors", ".task", ".prose img" })
             await Assertions.Expect(page.Locator("article.post").First.Locator(part).First).ToBeVisibleAsync();
+        await Assertions.Expect(page.Locator(".prose img").First).Not.ToHaveJSPropertyAsync("naturalWidth", 0);
         await CheckAsync("ideas", "/c/ideas", ".idea-votes", "17");
         await CheckAsync("subchannel", "/c/garden", "main", "Hive news");
         await CheckAsync("poll", await TopicAsync("bees", "Eleven"), ".poll li:nth-child(3)", "17 votes");
