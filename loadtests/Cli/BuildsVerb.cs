@@ -90,7 +90,10 @@ internal static class BuildsVerb
             Console.WriteLine(numbers.Body());
             var costs = run.Get(tenfold) ? [numbers.Cost.OfTenfold] : numbers.Cost.Verdicts(commit is null ? run.Get(plant) : null);
             var verdicts = costs.Append(BuildResult.NoneLost(results));
-            var kind = run.Get(tenfold) ? "tenfold" : run.Get(plant) > 0 ? "planted" : "equal";
+            var kind =
+                run.Get(tenfold) ? "tenfold"
+                : run.Get(plant) > 0 ? "planted"
+                : "equal";
             return new($"{name}: {own.Name} beside {other.Name}, {run.Server}", numbers, numbers.Body(), verdicts, numbers.Void())
             {
                 Name = $"builds-{name}-{commit ?? kind}-{run.Server}",
