@@ -149,7 +149,7 @@ public sealed partial class EventTests
         Assert.Equal(before.Select(UidOf).Distinct(), after.Select(UidOf));
         Assert.Equal([UidOf(after[2])], (await ReadCalendarAsync(ann, "/events.ics?mine=true")).Select(UidOf));
         Assert.Matches(
-            "Shed · every Sunday, until .* · next: .* · cancelled: ",
+            "Shed · every Sunday, until .* · then: .* · cancelled: ",
             (await ann.Browser.GoAsync($"/t/{listed[0]!["topic"]}")).QuerySelector("event-card")!.TextContent
         );
 

@@ -2,6 +2,7 @@ using System.Net;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
+using Dapper;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Publishing;
@@ -28,6 +29,34 @@ public sealed class SimultaneousEditTests(MariaDbStage ring)
         await ben.Browser.SendAsync("#edit", ("Body", TypedIn(asked)));
         Assert.Equal("- soup: Ann, Eve\n- cake: Ben\n- tea: Ben\n- jam: Ben", await TextAsync(ann, post));
         await ben.RefusedAsync(409, $"PUT posts/{post}", new { body = "- soup:\n- cake:\n- tea:\n- gin:", version = post });
+    }
+
+    [Theory, InlineData("Cake: pear", 1), InlineData("Cake: plum and pear", 0)]
+    public async Task People_are_told_if_their_words_are_dropped_after_a_conflict(string saved, int notices)
+    {
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var post = await SharedAsync(ann, "Cake:");
+        await ann.Browser.GoAsync($"/p/{post}");
+        await ben.CallAsync($"PUT posts/{post}", new { body = "Cake: plum" });
+        await ann.Browser.SendAsync("#edit", ("Body", "Cake: pear"));
+
+        await ann.Browser.SendAsync("#edit", ("Body", saved));
+
+        Assert.Equal(saved, await TextAsync(ann, post));
+        var sql = $"SELECT COUNT(*) FROM mention WHERE kind = 'replaced' AND topic_id = 0x{post:N}";
+        Assert.Equal(notices, await ring.SqlAsync(c => c.ExecuteScalar<int>(sql)));
+    }
+
+    [Theory, InlineData("- [ ] soup", true), InlineData("`- [ ] soup`", false)]
+    public async Task The_author_of_tasks_learns_how_others_can_tick_them(string body, bool isTold)
+    {
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        await ann.Browser.GoAsync("/c/general/new");
+
+        var page = await ann.Browser.SendAsync("form:has(#body)", ("Title", "Jobs"), ("Body", body));
+
+        Assert.Equal(isTold, page.QuerySelector("#confirmation")?.TextContent.Contains("everybody edit", StringComparison.Ordinal) == true);
     }
 
     [Fact]

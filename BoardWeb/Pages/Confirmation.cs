@@ -19,6 +19,7 @@ public enum Confirmation
     TextsSaved,
     SettingsSaved,
     SheetChecked,
+    TasksPosted,
 }
 
 internal static class Confirmations

@@ -20,6 +20,11 @@ public interface ICoauthors
     /// <param name="edit">It gets true if it must be written <see cref="Write.Everywhere"/>, because other nodes wait for it.</param>
     Task<PostingResult> InTurnAsync(PostView post, Func<bool, Task<PostingResult>> edit, CancellationToken cancel);
 
+    /// <summary>After a conflict, tells the people whose words the saved text has dropped.</summary>
+    /// <param name="began">The version with which the editor began.</param>
+    /// <param name="shown">The version with which their text was in conflict.</param>
+    Task TellOverruledAsync(PostView post, Guid editor, Guid began, Guid shown, string text, CancellationToken cancel);
+
     /// <summary>Further rows for any edit of this post. The result gets the id of the edit.</summary>
     ValueTask<Func<Guid, IEnumerable<NewRow>>> PlanEditAsync(PostView post, CancellationToken cancel);
 }

@@ -381,7 +381,7 @@ public sealed class Posting(
             )
         );
         if (result.Existing is not { } existing)
-            return new Posted(result.Ids[1], result.Ids[0], result.Ids[1], result);
+            return new Posted(result.Ids[1], result.Ids[0], result.Ids[1], result) { IsHeld = heldFor is not null };
         var earlier = await topics.OpeningAsync(existing, cancel);
         if (earlier is { } e && (e.Channel != channel || e.Title != title || e.Body != body))
             return KeyUsed();

@@ -5,7 +5,11 @@ namespace Connect.BoardWeb.Publishing;
 
 /// <summary>A text that is saved: by this request, or by an earlier one that this one repeats.</summary>
 /// <param name="Version">The id of the latest edit, or of the post if it was never edited.</param>
-public sealed record Posted(Guid Post, Guid Topic, Guid Version, WriteResult Write);
+public sealed record Posted(Guid Post, Guid Topic, Guid Version, WriteResult Write)
+{
+    /// <summary>This request has created a topic that waits for a review.</summary>
+    public bool IsHeld { get; init; }
+}
 
 /// <summary>The outcome of <see cref="Posting"/>: the text was saved, or refused.</summary>
 public sealed class PostingResult

@@ -319,11 +319,17 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
 
         await ChangeAsync(new { startsAt, repeats = "never" }, hours: 7);
         Assert.Empty(await NoticesAsync(sides.A, sides.Member));
-        await AssertGoneAsync(sides.Author, second);
+        await AssertGoneAsync(sides.Author, "event-skip", second);
 
-        await ChangeAsync(new { startsAt = startsAt.AddDays(1), repeats = "weekly" }, hours: 1);
-        await AssertGoneAsync(sides.Member, first);
-        await AssertGoneAsync(sides.Author, second);
+        await ChangeAsync(new { startsAt, repeats = "weekly" }, hours: 1);
+        await sides.A.CallAsync($"PUT {address}/answer", new { answer = "going", date = second }, sides.Member);
+        foreach (var place in new[] { "Shed", "Quay" })
+        {
+            await ChangeAsync(new { startsAt = startsAt.AddDays(1), place }, hours: 1);
+            await AssertGoneAsync(sides.Member, "event-edit", first);
+        }
+        var notices = await sides.A.CallAsync("GET notifications", who: sides.Member);
+        Assert.Matches("Quay · every .* answer again", string.Concat(notices["items"]!.AsArray().Select(item => $"{item!["text"]}")));
 
         async Task ChangeAsync(object plan, int hours)
         {
@@ -332,9 +338,9 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
             await RunAsync(sides.A, Reminders, hours);
         }
 
-        async Task AssertGoneAsync(Login who, string day) =>
+        async Task AssertGoneAsync(Login who, string kind, string day) =>
             Assert.Equal(
-                [$"event-skip {post} {day}"],
+                [$"{kind} {post} {day}"],
                 (await sides.A.CallAsync("GET notifications", who: who))["items"]!
                     .AsArray()
                     .Select(item => $"{item!["kind"]} {item["ride"]} {item["date"]}")

@@ -6,19 +6,20 @@ namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>A notification that somebody must get.</summary>
 /// <param name="Since">With the kind, the event and the person, it names the cause.</param>
-/// <param name="Day">Null if it is about the whole event.</param>
+/// <param name="Day">The date that it is about, or null. A change has one only if it has taken that date from the person.</param>
 internal sealed record DueNotice(NoticeKind Kind, Guid To, DateTimeOffset Since, DateOnly? Day = null)
 {
     /// <summary>People who have muted the topic must not come in vain, or stay away from a date that takes place after all.</summary>
-    public bool IgnoresMute => Kind == EventNotices.Cancelled || Kind == EventNotices.DateCancelled || Kind == EventNotices.DateRestored;
+    public bool IgnoresMute => Kind == EventNotices.Cancelled || (Day is not null && Kind != EventNotices.DateReminder);
 
-    /// <summary>The same on all nodes. An event that begins to repeat sends no second reminder.</summary>
+    /// <summary>The same on all nodes. An event that begins to repeat sends no second reminder, and a change is one cause for all
+    /// dates.</summary>
     public Guid CauseIn(Guid eventKey) =>
         Uuid7.Named(
             Since,
             Kind == EventNotices.DateReminder
                 ? $"{EventNotices.Reminder.Name} {eventKey} {To}"
-                : $"{Kind.Name}{Repetition.TextOf(Day)} {eventKey} {To}"
+                : $"{Kind.Name}{Repetition.TextOf(Kind == EventNotices.Changed ? null : Day)} {eventKey} {To}"
         );
 }
 
@@ -37,24 +38,33 @@ internal static class DueNotices
 
     /// <summary>What follows from one answer. A change of the series is the same notification for all answers of a person.</summary>
     /// <param name="changes">Those of the event's dates, oldest first.</param>
-    public static IEnumerable<DueNotice> For(StoredAnswer answer, StoredEvent stored, List<DateChange> changes, DateTimeOffset now)
+    /// <param name="versions">Those of the event, oldest first.</param>
+    public static IEnumerable<DueNotice> For(
+        StoredAnswer answer,
+        StoredEvent stored,
+        List<DateChange> changes,
+        List<StoredEvent> versions,
+        DateTimeOffset now
+    )
     {
         var (plan, changed, to) = (stored.Plan, Uuid7.TimeOf(stored.Id), answer.Account);
         var day = answer.DayIn(plan);
         var date = plan.On(day);
         if (date.OverAt <= now)
             yield break;
-        var isNews = stored.By != to && changed + AfterChange <= now;
         var turn = TurnOf(changes.FindAll(change => change.Day == day), now);
         if (plan.State == EventPlan.Planned && !plan.HasDate(day))
         {
             // The series has lost the date. Later changes do not say that again, and an earlier cancellation has the same cause.
+            var (loss, endsEarlier) = LossOf(day, versions, stored);
             var cancellation = turn is { IsCancelled: true } ? turn : null;
-            if (isNews && cancellation?.By != to)
+            if (IsNews(loss) && !endsEarlier)
+                yield return new(EventNotices.Changed, to, Uuid7.TimeOf(loss.Id), day);
+            else if (IsNews(loss) && cancellation?.By != to)
                 yield return new(EventNotices.DateCancelled, to, Uuid7.TimeOf(cancellation?.Id ?? answer.Id), day);
             yield break;
         }
-        if (isNews && RowOrder.IsAfter(stored.Id, answer.Id))
+        if (IsNews(stored) && RowOrder.IsAfter(stored.Id, answer.Id))
             yield return new(plan.State == EventPlan.Planned ? EventNotices.Changed : EventNotices.Cancelled, to, changed);
         if (plan.State != EventPlan.Planned)
             yield break;
@@ -66,6 +76,21 @@ internal static class DueNotices
             yield return plan.Repeats is null
                 ? new(EventNotices.Reminder, to, date.StartsAt - Early)
                 : new(EventNotices.DateReminder, to, date.StartsAt - Early, day);
+
+        bool IsNews(StoredEvent version) => version.By != to && Uuid7.TimeOf(version.Id) + AfterChange <= now;
+    }
+
+    /// <summary>The version with which a series lost a date, after the corrections that followed at once. If the series only ends earlier,
+    /// its last date is one that it had before.</summary>
+    private static (StoredEvent Version, bool EndsEarlier) LossOf(DateOnly day, List<StoredEvent> versions, StoredEvent present)
+    {
+        var had = versions.FindLastIndex(version => version.Plan.HasDate(day));
+        var at = had + 1;
+        while (at + 1 < versions.Count && Uuid7.TimeOf(versions[at + 1].Id) < Uuid7.TimeOf(versions[at].Id) + AfterChange)
+            at++;
+        var loss = versions.ElementAtOrDefault(at) ?? present;
+        var last = loss.Plan.Repeats?.FinalDay(loss.Plan.Day) ?? loss.Plan.Day;
+        return (loss, last < day && (had < 0 || versions[had].Plan.HasDate(last)));
     }
 
     /// <summary>The change that gave a date its present state. One that was taken back at once, or that repeats another, is none.</summary>

@@ -56,7 +56,9 @@ internal sealed class EventNoticeDetails(
     private string? WordsOf(Notification item, EventPlan plan)
     {
         if (item.Day is { } day)
-            return plan.On(day).WhenAndWhere();
+            return item.Notice == EventNotices.Changed
+                ? T["Events.AnswerAgain", plan.InWords(time.GetUtcNow())]
+                : plan.On(day).WhenAndWhere();
         return plan.IsCancelled || item.Notice != EventNotices.Cancelled ? plan.InWords(time.GetUtcNow()) : null;
     }
 }

@@ -46,7 +46,8 @@ internal sealed class EventNotices(
         DateCancelled = Reminder with { Name = "event-skip", Text = () => T["Events.DateWasCancelled"] },
         DateRestored = Reminder with { Name = "event-back", Text = () => T["Events.DateWasRestored"] };
 
-    public static readonly IReadOnlyList<NoticeKind> OfDates = [DateReminder, DateCancelled, DateRestored];
+    /// <summary>The kinds that can have a <see cref="DueNotice.Day"/>.</summary>
+    public static readonly IReadOnlyList<NoticeKind> OfDates = [Changed, DateReminder, DateCancelled, DateRestored];
 
     /// <summary>The number of notifications in one query and one transaction.</summary>
     private const int AtOnce = 200;
@@ -135,14 +136,14 @@ internal sealed class EventNotices(
         var changes = SeriesTables.Changes(connection, feed, stored.Plan.IsDated ? [stored.Post] : []);
         var due = Attendance
             .Counting(attendance.Of(connection, [stored.Post]), present.Plan)
-            .SelectMany(answer => DueNotices.For(answer, present, changes, now))
+            .SelectMany(answer => DueNotices.For(answer, present, changes, rows, now))
             .Where(notice => stored.IsPublic || notice.Kind == Cancelled || notice.Kind == DateCancelled)
             .ToList();
         var rounds = AnswerRounds.OfEvents.Read(connection, feed, [stored.Post]);
         var earlier = rounds.Count > 0 ? attendance.OfEarlierRounds(connection, stored.Post) : [];
         foreach (var answers in earlier.GroupBy(answer => rounds.Find(round => RowOrder.IsAfter(round.Id, answer.Id))))
             if (EndOf(rows.FindAll(row => answers.Key is not { } next || RowOrder.IsAfter(next.Id, row.Id))) is { } ended)
-                due.AddRange(Attendance.Counting(answers, ended.Plan).SelectMany(answer => DueNotices.For(answer, ended, [], now)));
+                due.AddRange(Attendance.Counting(answers, ended.Plan).SelectMany(answer => DueNotices.For(answer, ended, [], [], now)));
         return due;
     }
 
@@ -150,8 +151,10 @@ internal sealed class EventNotices(
     {
         if (await posts.FindAsync(stored.Post, Viewer.Staff, cancel) is not { IsHeld: false, State.Deleted: not { IsMoveAway: true } } post)
             return;
+        // The first notice of a cause is written, so one that names a lost date must come before the plain change.
         var all =
             from due in (await database.ReadAsync(c => ReadDue(c, stored, now), cancel)).Distinct()
+            orderby due.Day ?? DateOnly.MaxValue
             select (Notice: due, Cause: due.CauseIn(PostEvent.KeyOf(post)));
         foreach (var some in all.Chunk(AtOnce))
         {

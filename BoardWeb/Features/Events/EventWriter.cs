@@ -120,6 +120,8 @@ public sealed class EventWriter(
     /// announcements.</summary>
     public async Task<Refusal?> WhyNotAnswerAsync(ClaimsPrincipal user, ListedEvent listed, CancellationToken cancel)
     {
+        if (listed.Date.IsCancelled && !listed.Event.Plan.IsCancelled)
+            return Refusal.Conflict(T["Events.DateIsCancelled"]);
         if (!listed.Date.TakesAnswersAt(time.GetUtcNow()))
             return Refusal.Conflict(T["Events.IsOver"]);
         var why = user.WhyBarred(Right.Contribute) ?? await locks.WhyLockedAsync(listed.Topic.Id, user, cancel);

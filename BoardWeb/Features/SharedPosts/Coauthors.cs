@@ -23,7 +23,8 @@ internal sealed class Coauthors(
     NewMembers members,
     BoardDatabase database,
     WriteBatcher writes,
-    EditTurns turns
+    EditTurns turns,
+    ReplacedEdits replaced
 ) : ICoauthors
 {
     public async ValueTask<bool> IncludeAsync(ClaimsPrincipal user, PostView post, CancellationToken cancel) =>
@@ -54,6 +55,12 @@ internal sealed class Coauthors(
 
     public async Task<PostingResult> InTurnAsync(PostView post, Func<bool, Task<PostingResult>> edit, CancellationToken cancel) =>
         await turns.RunAsync(post.Id, SharingDirectory.Shares(await sharing.DecisionOnAsync(post, cancel)), edit, cancel);
+
+    public async Task TellOverruledAsync(PostView post, Guid editor, Guid began, Guid shown, string text, CancellationToken cancel)
+    {
+        if (await sharing.IsSharedNowAsync(post, cancel))
+            await replaced.TellOverruledAsync(post, editor, began, shown, text, cancel);
+    }
 
     /// <summary>Also after the sharing has ended, because the other side of a partition may not know that.</summary>
     public async ValueTask<Func<Guid, IEnumerable<NewRow>>> PlanEditAsync(PostView post, CancellationToken cancel)

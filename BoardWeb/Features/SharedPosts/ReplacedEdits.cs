@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -9,7 +10,7 @@ using Dapper;
 
 namespace Connect.BoardWeb.Features.SharedPosts;
 
-/// <summary>Tells people that an edit which did not know of theirs has replaced it. Every node may write the notice, because readers get
+/// <summary>Tells people that an edit made at the same time has replaced theirs. Every node may write the notice, because readers get
 /// only the first one about an edit.</summary>
 public sealed class ReplacedEdits(BoardDatabase database, WriteBatcher writes, MergedAccounts merged, PostReader posts, TopicReader topics)
     : INoticeDetails
@@ -29,7 +30,26 @@ public sealed class ReplacedEdits(BoardDatabase database, WriteBatcher writes, M
     public async Task TellAsync(List<Revision> edits, CancellationToken cancel)
     {
         var parents = await database.ReadAsync(c => EditParents.Read(c, edits.Select(edit => edit.Id)), cancel);
-        foreach (var edit in EditParents.Replaced(edits, parents).DistinctBy(edit => edit.ById))
+        await WriteAsync(EditParents.Replaced(edits, parents), cancel);
+    }
+
+    public async Task TellOverruledAsync(PostView post, Guid editor, Guid began, Guid shown, string text, CancellationToken cancel)
+    {
+        var edits = (await posts.HistoryAsync(post.Id, cancel))
+            .Where(edit => edit.Kind == RevisionKind.Edit && !RowOrder.IsAfter(edit.Id, shown))
+            .ToList();
+        List<string> texts = [(await posts.OriginalAsync(post.Id, cancel))?.Body ?? "", .. edits.Select(edit => edit.Body ?? "")];
+        var dropped = TextMerge.WordsLost(texts[^1], text).ToHashSet();
+        var overruled = edits.Where(
+            (edit, i) =>
+                RowOrder.IsAfter(edit.Id, began) && edit.ById != editor && dropped.Overlaps(TextMerge.WordsLost(texts[i + 1], texts[i]))
+        );
+        await WriteAsync(RowOrder.LatestFirst(overruled, edit => edit.Id), cancel);
+    }
+
+    private async Task WriteAsync(IEnumerable<Revision> replaced, CancellationToken cancel)
+    {
+        foreach (var edit in replaced.DistinctBy(edit => edit.ById))
         {
             const string WasTold = "SELECT EXISTS (SELECT 1 FROM mention WHERE post_id = @edit AND kind = @Name)";
             if (await database.ReadAsync(c => c.ExecuteScalar<bool>(WasTold, new { edit = Ids.Bytes(edit.Id), Notice.Name }), cancel))

@@ -68,6 +68,13 @@ public sealed partial class TextMerge
     public static MergedText WithoutOriginal(string saved, string own) =>
         new(saved, [], LinesOf(saved).SequenceEqual(LinesOf(own)) ? null : own);
 
+    /// <summary>The words that the second text has less often than the first. A tick is no word.</summary>
+    public static IEnumerable<string> WordsLost(string before, string after)
+    {
+        var kept = WordsOf(TaskLines.Unticked(after)).ToLookup(word => word);
+        return WordsOf(TaskLines.Unticked(before)).CountBy(word => word).Where(w => w.Value > kept[w.Key].Count()).Select(w => w.Key);
+    }
+
     /// <summary>Without the empty end of a text, which two people who append would both replace.</summary>
     private static string[] LinesOf(string text) => text.TrimEnd('\r', '\n').Split(["\r\n", "\r", "\n"], StringSplitOptions.None);
 

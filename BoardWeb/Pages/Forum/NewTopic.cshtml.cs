@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
@@ -85,9 +86,11 @@ public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader
             cancel,
             fields.ToDictionary(field => field.Name, field => field.ValueOf(Request.Form))
         );
-        return result.Refusal is { } refusal
-            ? Refused(refusal)
-            : await PostedAsync(Place, $"/t/{result.Posted.Topic}", result.Posted.Write, cancel);
+        if (result.Refusal is { } refusal)
+            return Refused(refusal);
+        var posted = result.Posted;
+        var hasTasks = !posted.IsHeld && Body is { } text && TaskLines.MayBeIn(text) && TaskLines.ShownIn(text).Count > 0;
+        return await PostedAsync(Place, $"/t/{posted.Topic}", posted.Write, cancel, hasTasks ? Confirmation.TasksPosted : null);
     }
 
     private async Task<bool> LoadAsync(string? slug, CancellationToken cancel)

@@ -50,6 +50,10 @@ public sealed class PostModel(
     [BindProperty]
     public Guid? Version { get; set; }
 
+    /// <summary>The version with which the user began, once the form has shown them a conflict.</summary>
+    [BindProperty]
+    public Guid? ConflictSince { get; set; }
+
     public Composer Composer => ComposerFor(FormPlace.OfEdit(Post.Id), "edit-body", T["EditText"], 8);
 
     /// <summary>The edit that was sent, joined with those of others; null unless its author must check it.</summary>
@@ -118,6 +122,8 @@ public sealed class PostModel(
         if (Preview is not null || !ModelState.IsValid)
             return ModelState.IsValid ? Page() : FormWithErrors();
         var result = await posting.ChangeAsync(User, id, Reason, current => MergeAsync(current, cancel), cancel);
+        if (result.Refusal is null && ConflictSince is { } began && Version is { } shown)
+            await coauthors.TellOverruledAsync(Post, Me!.Value, began, shown, Body ?? "", cancel);
         return result.Refusal is { } refusal
             ? Refused(refusal)
             : await PostedAsync(FormPlace.OfEdit(id), Post.Address, result.Posted.Write, cancel);
@@ -155,6 +161,7 @@ public sealed class PostModel(
         var merged = await history.MergeAsync(current, User, version, Body!, cancel);
         if (merged.IsClean)
             return merged.Text;
+        ConflictSince ??= version;
         (Conflict, Body, Version) = (merged, merged.Text, current.Version);
         return null;
     }

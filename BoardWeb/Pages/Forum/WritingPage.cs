@@ -67,11 +67,17 @@ public abstract class WritingPage : BoardPage
     }
 
     /// <summary>Redirects after the text was saved, and removes its draft.</summary>
-    protected async Task<IActionResult> PostedAsync(FormPlace place, string path, WriteResult result, CancellationToken cancel)
+    protected async Task<IActionResult> PostedAsync(
+        FormPlace place,
+        string path,
+        WriteResult result,
+        CancellationToken cancel,
+        Confirmation? done = null
+    )
     {
         place = DraftOf(place);
         ForgetInBrowser(HttpContext, place);
-        return Written(path, Keeper is { } keeper ? await keeper.ForgetAsync(Me!.Value, place, result, cancel) : result);
+        return Written(path, Keeper is { } keeper ? await keeper.ForgetAsync(Me!.Value, place, result, cancel) : result, done);
     }
 
     /// <summary>Tells the browser to delete its own copy of a draft.</summary>
