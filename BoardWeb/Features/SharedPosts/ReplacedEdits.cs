@@ -39,7 +39,8 @@ public sealed class ReplacedEdits(BoardDatabase database, WriteBatcher writes, M
             .Where(edit => edit.Kind == RevisionKind.Edit && !RowOrder.IsAfter(edit.Id, shown))
             .ToList();
         List<string> texts = [(await posts.OriginalAsync(post.Id, cancel))?.Body ?? "", .. edits.Select(edit => edit.Body ?? "")];
-        var dropped = TextMerge.WordsLost(texts[^1], text).ToHashSet();
+        // The versions come from a form, so only words count that the post still had.
+        var dropped = TextMerge.WordsLost(texts[^1], text).Intersect(TextMerge.WordsLost(post.Body, text)).ToHashSet();
         var overruled = edits.Where(
             (edit, i) =>
                 RowOrder.IsAfter(edit.Id, began) && edit.ById != editor && dropped.Overlaps(TextMerge.WordsLost(texts[i + 1], texts[i]))
