@@ -42,7 +42,7 @@ internal static class CoreServices
         BoardSettingsReader.Add(services);
         ChannelModerators.Add(services);
         services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>().AddSingleton<MoreReaders>();
-        WriteCheck.Add(services);
+        ActingGate.Add(services);
         services.AddProjection<RowDates>().AddHostedService<RowDating>();
         services.AddSingleton<RightsKeeper>().AddHostedService(p => p.GetRequiredService<RightsKeeper>());
         services

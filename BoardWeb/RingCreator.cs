@@ -177,7 +177,7 @@ public static class RingCreator
     }
 
     /// <summary>No daemon runs yet that could forbid writes.</summary>
-    private sealed class OpenGate : IWriteGate
+    private sealed class OpenGate : IWriteState
     {
         public string? Closed => null;
     }

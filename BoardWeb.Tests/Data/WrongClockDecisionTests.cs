@@ -296,7 +296,7 @@ public sealed class WrongClockDecisionTests
 
         // A node with the earlier release decides, while this one cannot write.
         board.Node.Daemon.Writable = false;
-        await Wait.UntilAsync(() => Task.FromResult(board.Node.Service<IWriteGate>().Closed is not null), "writes are refused");
+        await Wait.UntilAsync(() => Task.FromResult(board.Node.Service<IWriteState>().Closed is not null), "writes are refused");
         await DecideAsync(default, later, DecisionProperty.Hidden, DecisionProperty.Yes);
         using var program = board.Node.Client(stage.Token, retries: false);
         await Wait.UntilAsync(

@@ -79,7 +79,7 @@ public sealed class ChannelAccessTests(MariaDbStage ring)
         await using var node = await BoardNode.StartAsync(ring.Server, "n3");
         node.Daemon.Members = [("n1", Node.Ring.NodeState.Unreachable), ("n3", Node.Ring.NodeState.Alive)];
         await node.ReadyAsync();
-        await Wait.UntilAsync(() => Task.FromResult(!node.Service<IWriteGate>().ReachesAll), "the partition is noticed");
+        await Wait.UntilAsync(() => Task.FromResult(!node.Service<IWriteState>().ReachesAll), "the partition is noticed");
         using var admin = node.Client(ring.Token, retries: false);
         Assert.Contains("all servers", await admin.ExpectAsync(503, $"PATCH channels/{channel}", $"{{'parent':'{parent}'}}"));
     }

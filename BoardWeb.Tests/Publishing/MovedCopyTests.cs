@@ -389,7 +389,7 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         Task SetStepAsync(int step)
         {
             A.Board.Node.Daemon.SchemaStep = step;
-            return Wait.UntilAsync(() => Task.FromResult(A.Board.Node.Service<IWriteGate>().LastSchemaStep == step), "it has the step");
+            return Wait.UntilAsync(() => Task.FromResult(A.Board.Node.Service<IWriteState>().LastSchemaStep == step), "it has the step");
         }
     }
 

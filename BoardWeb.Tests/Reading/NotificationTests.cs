@@ -229,7 +229,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         await reader.SignUpAsync($"Patient {PageTests.Unique()}");
         var topic = await stage.TopicAsync();
         node.Daemon.Writable = false;
-        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteGate>().Closed is not null), "the node takes no writes");
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteState>().Closed is not null), "the node takes no writes");
         reader.MoveTo(node.Url);
         var page = await reader.GoAsync($"/t/{topic}");
         Assert.Equal(HttpStatusCode.OK, reader.Status);
@@ -259,7 +259,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.True(dropped.Value - before > 10 * ReadMarks.MaxWaiting, $"only {dropped.Value - before} were dropped");
 
         node.Daemon.Writable = true;
-        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteGate>().Closed is null), "the node takes writes");
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteState>().Closed is null), "the node takes writes");
         await Wait.UntilAsync(
             async () =>
             {

@@ -175,7 +175,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
             (mariaDb.A.Daemon.SchemaStep, mariaDb.B.Daemon.SchemaStep) = (step, step);
             // Other tests need what the later steps added.
             await Wait.UntilAsync(
-                () => Task.FromResult(new[] { mariaDb.A, mariaDb.B }.All(n => n.Service<IWriteGate>().HidesPrivatePlaces)),
+                () => Task.FromResult(new[] { mariaDb.A, mariaDb.B }.All(n => n.Service<IWriteState>().HidesPrivatePlaces)),
                 "both boards know the schema again"
             );
         }

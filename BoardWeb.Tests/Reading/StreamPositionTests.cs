@@ -36,7 +36,7 @@ public sealed class StreamPositionTests
         Assert.Equal(post, positions.Parse(positions.TextOfPage(Watermarks.None.With(1, post), Guid.NewGuid(), long.MaxValue))![1]);
     }
 
-    private sealed record Gate(int SchemaStep, int LastSchemaStep) : IWriteGate
+    private sealed record Gate(int SchemaStep, int LastSchemaStep) : IWriteState
     {
         public string? Closed => null;
     }

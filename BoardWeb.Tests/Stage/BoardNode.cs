@@ -111,7 +111,7 @@ public sealed class BoardNode : IAsyncDisposable
             s.AddSingleton(new PageLag(TimeSpan.Zero)).AddSingleton(new MarkDelay(TimeSpan.FromMilliseconds(100)));
             // No board asks a real site for a preview.
             s.AddSingleton(new PreviewNetwork((_, _) => throw new IOException(), (_, _, _) => throw new IOException()));
-            s.AddSingleton<IWriteGate>(p => ActivatorUtilities.CreateInstance<PatientGate>(p, daemon));
+            s.AddSingleton<IWriteState>(p => ActivatorUtilities.CreateInstance<PatientGate>(p, daemon));
             services?.Invoke(s);
         });
         app.Services.GetRequiredService<WriteBatcher>().Origin = name switch
@@ -154,7 +154,7 @@ public sealed class BoardNode : IAsyncDisposable
     public async Task<string> OwnTokenAsync(AccountView person, bool unlimited = false)
     {
         // After a stall of the machine, a late heartbeat can stop writes for a moment.
-        await Wait.UntilAsync(() => Task.FromResult(Service<IWriteGate>().Closed is null), "the node takes writes");
+        await Wait.UntilAsync(() => Task.FromResult(Service<IWriteState>().Closed is null), "the node takes writes");
         var user = Identity.Of(person, "test", DateTimeOffset.UtcNow);
         var wanted = new TokenRequest("test", unlimited, TokenScopes.Of(TokenScopes.All));
         return (await Service<TokenCreation>().CreateAsync(user, person.Id, wanted, CancellationToken.None)).Token;

@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Tests.Stage;
 /// <see cref="FakeDaemon.Broken"/>. It runs in the same process, so its answer is then late only because the machine has stalled.
 /// The node still says that it is not ready.
 /// </summary>
-public sealed class PatientGate(DaemonProbe probe, Heartbeats heartbeats, FakeDaemon daemon) : IWriteGate
+public sealed class PatientGate(DaemonProbe probe, Heartbeats heartbeats, FakeDaemon daemon) : IWriteState
 {
     private readonly WriteGate _gate = new(probe, heartbeats);
 

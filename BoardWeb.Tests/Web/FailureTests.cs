@@ -84,13 +84,13 @@ public sealed class FailureTests(MariaDbStage ring)
         await node.ReadyAsync();
         node.Daemon.Broken = true;
         await NotReadyAsync("has not answered");
-        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteGate>().Closed is not null), "writes are refused");
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteState>().Closed is not null), "writes are refused");
         // Otherwise a post that is being saved would lose the permissions of its files.
-        Assert.True(node.Service<IWriteGate>().HidesPrivatePlaces);
+        Assert.True(node.Service<IWriteState>().HidesPrivatePlaces);
         // A restarted daemon has not heard of the others yet.
         (node.Daemon.Broken, node.Daemon.Writable, node.Daemon.SchemaStep) = (false, false, 1);
-        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteGate>().SchemaStep == 1), "the board knows what its daemon says");
-        Assert.True(node.Service<IWriteGate>().HidesPrivatePlaces);
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteState>().SchemaStep == 1), "the board knows what its daemon says");
+        Assert.True(node.Service<IWriteState>().HidesPrivatePlaces);
 
         Task NotReadyAsync(string reason) =>
             Wait.UntilAsync(

@@ -263,7 +263,7 @@ public static class Identity
                 if (context.Request.Path.StartsWithSegments("/api"))
                 {
                     var who = await context.AuthenticateAsync(Bearer);
-                    if (who.Failure is not null && context.RequestServices.GetRequiredService<IWriteGate>().Closed is { } closed)
+                    if (who.Failure is not null && context.RequestServices.GetRequiredService<IWriteState>().Closed is { } closed)
                     {
                         // A node without the ring's data cannot know the token. Report that the node is not ready, instead of an invalid
                         // token.

@@ -19,7 +19,7 @@ public sealed record VisitDelay(TimeSpan Value);
 /// </summary>
 public sealed class LastVisits(
     BoardDatabase database,
-    IWriteGate gate,
+    IWriteState gate,
     Uuid7 ids,
     VisitDelay delay,
     TimeProvider time,

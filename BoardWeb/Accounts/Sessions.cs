@@ -21,7 +21,7 @@ public sealed class Sessions(
     KnownBrowsers browsers,
     SessionList list,
     WriteBatcher writes,
-    IWriteGate gate,
+    IWriteState gate,
     RowDates dates,
     IChannelModerators moderators,
     TimeProvider time

@@ -18,7 +18,7 @@ namespace Connect.BoardWeb.Accounts;
 /// <param name="clientOf">Null if no limit for its address applies to a request.</param>
 public sealed class WrongPasswords(
     BoardDatabase database,
-    IWriteGate gate,
+    IWriteState gate,
     Func<HttpContext, LimitedClient?> clientOf,
     Uuid7 ids,
     TimeProvider time,

@@ -12,7 +12,7 @@ namespace Connect.BoardWeb.Pages;
 [IgnoreAntiforgeryToken]
 [ResponseCache(NoStore = true, Location = ResponseCacheLocation.None)]
 [Uses(SharedResource.None)]
-public sealed class ErrorModel(IWriteGate writes) : PageModel
+public sealed class ErrorModel(IWriteState writes) : PageModel
 {
     public string Heading { get; private set; } = "";
 

@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Pages;
 /// <see cref="TopicLinks"/> also with other topics. All other pages show posts of many topics, so they change with each post.
 /// </summary>
 /// <remarks>The lists at the side of a page, of popular topics or others in the channel, follow new posts only once a second.</remarks>
-public sealed class GuestPageVersions(ChangeFeed feed, TopicDirectory directory, TopicLinks links, PresenceWatch readers, IWriteGate gate)
+public sealed class GuestPageVersions(ChangeFeed feed, TopicDirectory directory, TopicLinks links, PresenceWatch readers, IWriteState gate)
     : IGuestPageVersions
 {
     /// <summary>The tables whose rows can change any page.</summary>

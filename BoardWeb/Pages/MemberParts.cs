@@ -19,7 +19,7 @@ public sealed class MemberParts(
     ModerationCount waiting,
     BoardSettings settings,
     PageLook look,
-    IWriteGate gate
+    IWriteState gate
 )
 {
     /// <summary>Higher numbers of notifications are shown as "99+".</summary>

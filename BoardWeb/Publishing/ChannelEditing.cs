@@ -31,7 +31,7 @@ public sealed class ChannelEditing(
     ChannelReader channels,
     ChannelAccess access,
     MoreReaders readers,
-    IWriteGate gate,
+    IWriteState gate,
     DecisionWriter decisions,
     ModeratorNotices notices,
     ChangeFeed feed

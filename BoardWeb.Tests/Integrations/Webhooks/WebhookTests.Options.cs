@@ -129,7 +129,7 @@ public sealed partial class WebhookTests
         Task ReachAsync(int step)
         {
             stage.A.Daemon.SchemaStep = step;
-            return Wait.UntilAsync(() => Task.FromResult(stage.A.Service<IWriteGate>().LastSchemaStep == step), "the board knows the step");
+            return Wait.UntilAsync(() => Task.FromResult(stage.A.Service<IWriteState>().LastSchemaStep == step), "the board has the step");
         }
     }
 

@@ -20,7 +20,7 @@ public sealed class SecondFactors(
     BoardDatabase database,
     ChangeFeed feed,
     WriteBatcher writes,
-    IWriteGate gate,
+    IWriteState gate,
     Registration registration,
     WrongPasswords wrongCodes,
     IDataProtectionProvider protection,

@@ -52,10 +52,10 @@ public sealed class DaemonProbe(
     /// <summary>The daemon's last answer was that the node is out of service, or it has never answered.</summary>
     public bool SaysOutOfService => _fault is not null;
 
-    /// <summary>Why the daemon forbids writes; null if it allows them (<see cref="IWriteGate.Closed"/>).</summary>
+    /// <summary>Why the daemon forbids writes; null if it allows them (<see cref="IWriteState.Closed"/>).</summary>
     public string? Closed => _closed?.Invoke() ?? (IsFresh ? null : T["NodeDaemonSilent"]);
 
-    /// <summary>As <see cref="IWriteGate.WhyOnlyRead"/>.</summary>
+    /// <summary>As <see cref="IWriteState.WhyOnlyRead"/>.</summary>
     public string? WhyOnlyRead => IsFresh ? _readOnly?.Invoke() : null;
 
     /// <summary>The last schema step that all members have run, and 1 if that is not known. Tables of later steps must not be written
@@ -86,7 +86,7 @@ public sealed class DaemonProbe(
     /// <summary>The daemon's last answer was that the database server has the data of another board.</summary>
     public bool HoldsOtherRing => _holdsOtherRing;
 
-    /// <summary>As <see cref="IWriteGate.ReachesAll"/>.</summary>
+    /// <summary>As <see cref="IWriteState.ReachesAll"/>.</summary>
     public bool ReachesAll => IsFresh && _reachesAll;
 
     /// <summary>Another member was alive at the daemon's last answer.</summary>

@@ -83,7 +83,7 @@ public static class HealthEndpoints
         services.AddSingleton<DaemonProbe>().AddHostedService(p => p.GetRequiredService<DaemonProbe>());
         services.AddSingleton<Heartbeats>().AddHostedService(p => p.GetRequiredService<Heartbeats>());
         services.AddSingleton(_ => new PauseWatch(TimeProvider.System)).AddHostedService(p => p.GetRequiredService<PauseWatch>());
-        services.AddSingleton<IWriteGate, WriteGate>().AddSingleton<MetricsGuard>();
+        services.AddSingleton<IWriteState, WriteGate>().AddSingleton<MetricsGuard>();
         services.AddSingleton<Readiness>().AddHostedService<LiveStreamCloser>();
         services.AddSingleton<SkippedRows>().AddJobs<InvalidIdCheck>();
         ServiceRestarter.Add(services);

@@ -3,7 +3,7 @@ using Connect.BoardWeb.Data.Writes;
 namespace Connect.BoardWeb.Api.Health;
 
 /// <summary>Refuses writes immediately while the daemon forbids them, or while heartbeats show that posts cannot be written.</summary>
-public sealed class WriteGate(DaemonProbe daemon, Heartbeats heartbeats) : IWriteGate
+public sealed class WriteGate(DaemonProbe daemon, Heartbeats heartbeats) : IWriteState
 {
     /// <inheritdoc/>
     public string? Closed => daemon.Closed ?? (heartbeats.Report.CannotWrite is { } fault ? T["NodeCannotWrite", fault.Reason] : null);

@@ -12,7 +12,7 @@ public sealed partial class RowDating(
     ChangeFeed feed,
     RowDates dates,
     WriteBatcher writes,
-    IWriteGate gate,
+    IWriteState gate,
     TimeProvider time,
     ILogger<RowDating> log
 ) : BackgroundService

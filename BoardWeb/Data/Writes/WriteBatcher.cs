@@ -45,7 +45,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
 
     private readonly BoardDatabase _database;
     private readonly IRingDaemonClient _daemon;
-    private readonly IWriteGate _gate;
+    private readonly IWriteState _gate;
     private readonly Lazy<IWriteCheck> _check;
     private readonly BoardMetrics _metrics;
     private readonly ILogger<WriteBatcher> _log;
@@ -72,7 +72,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     public WriteBatcher(
         BoardDatabase database,
         IRingDaemonClient daemon,
-        IWriteGate gate,
+        IWriteState gate,
         Lazy<IWriteCheck> check,
         NodeSettings settings,
         Uuid7 ids,
@@ -101,7 +101,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>The number of transactions committed through this node since its start.</summary>
     public long Commits => Interlocked.Read(ref _commits);
 
-    /// <inheritdoc cref="IWriteGate.HidesPrivatePlaces"/>
+    /// <inheritdoc cref="IWriteState.HidesPrivatePlaces"/>
     public bool HidesPrivatePlaces => _gate.HidesPrivatePlaces;
 
     /// <summary>All members have run this schema step. Rows that need a later one are refused.</summary>

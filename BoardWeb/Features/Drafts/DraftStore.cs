@@ -25,7 +25,7 @@ public sealed class DraftStore(
     BoardDatabase database,
     ChangeFeed feed,
     DraftOwners owners,
-    IWriteGate gate,
+    IWriteState gate,
     TimeProvider time,
     ILogger<DraftStore> log
 ) : IJobSource, IFormKeeper

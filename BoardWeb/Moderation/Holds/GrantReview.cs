@@ -121,7 +121,7 @@ public sealed class GrantReview(
 
 /// <summary>Runs the <see cref="GrantReview"/> when acts have arrived. A node that takes no writes can lack the answer of an
 /// administrator, so it waits.</summary>
-public sealed class GrantWatch(GrantReview review, ChangeFeed feed, IWriteGate gate) : IJobSource
+public sealed class GrantWatch(GrantReview review, ChangeFeed feed, IWriteState gate) : IJobSource
 {
     /// <summary>The shortest and the longest time between two runs.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200),

@@ -66,7 +66,7 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
             return OfRevision(row.IdIn("post_id"), (string)row["kind"]!);
         if (row.IsImported)
             return new(Right.Import);
-        // People come and go by themselves. WriteCheck decides who gets in.
+        // People come and go by themselves. ActingGate decides who gets in.
         if ((table == CoreTables.GroupMember || table == CoreTables.Participant) && IsOwn(row.IdIn("account_id")))
             return row["present"] is true && !UsesInvitation ? new(Right.Contribute) : null;
         // The tokens of collections have no account. The data service has its own audiences.

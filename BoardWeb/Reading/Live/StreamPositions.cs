@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Reading.Live;
 
 /// <summary>The texts with which a live stream continues. Watermarks name the latest rows of the whole board, also hidden ones. So readers
 /// get them encrypted, with a new salt each time: two texts do not tell whether a row was written between them.</summary>
-public sealed class StreamPositions(IDataProtectionProvider protection, IWriteGate gate)
+public sealed class StreamPositions(IDataProtectionProvider protection, IWriteState gate)
 {
     /// <summary>Members without this schema step read only plain watermarks.</summary>
     private const int Step = 19;

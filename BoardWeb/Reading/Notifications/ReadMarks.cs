@@ -26,7 +26,7 @@ public sealed class ReadMarks(
     MarkDelay delay,
     ChangeFeed feed,
     WriteBatcher writes,
-    IWriteGate gate,
+    IWriteState gate,
     BoardMetrics metrics,
     RowDates dates,
     TimeProvider time,

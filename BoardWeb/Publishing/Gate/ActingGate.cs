@@ -11,7 +11,7 @@ namespace Connect.BoardWeb.Publishing.Gate;
 
 /// <summary>The gate for acting (docs/adr/0072): rows are written only if their actor has the right to each effect, and has agreed to
 /// further readers. Actions ask the same questions earlier, to give better answers.</summary>
-internal sealed class WriteCheck(
+internal sealed class ActingGate(
     SubjectRights subjects,
     RowReaders readers,
     TopicDirectory directory,
@@ -20,7 +20,7 @@ internal sealed class WriteCheck(
     AccountReader accounts,
     BoardSettingsReader settings,
     TimeProvider time,
-    ILogger<WriteCheck> log
+    ILogger<ActingGate> log
 ) : IWriteCheck
 {
     public static void Add(IServiceCollection services) =>
@@ -28,9 +28,9 @@ internal sealed class WriteCheck(
             .AddSingleton<SubjectRights>()
             .AddSingleton<RowReaders>()
             .AddSingleton<ReturningFiles>()
-            .AddSingleton<WriteCheck>()
+            .AddSingleton<ActingGate>()
             // It reads through services that also write.
-            .AddSingleton(provider => new Lazy<IWriteCheck>(provider.GetRequiredService<WriteCheck>));
+            .AddSingleton(provider => new Lazy<IWriteCheck>(provider.GetRequiredService<ActingGate>));
 
     public async ValueTask CheckAsync(Actor actor, IReadOnlyList<NewRow> rows)
     {

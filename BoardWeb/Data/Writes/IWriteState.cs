@@ -6,7 +6,7 @@ namespace Connect.BoardWeb.Data.Writes;
 /// Decides whether this node accepts writes. A node that is catching up, leaving, or has lost transactions must not: its rows could stay on
 /// this node only, or reuse transaction numbers that other nodes have already seen.
 /// </summary>
-public interface IWriteGate
+public interface IWriteState
 {
     /// <summary>Why writes are refused, as a message for the user; null if they are accepted.</summary>
     string? Closed { get; }
