@@ -7,8 +7,8 @@ using Dapper;
 
 namespace Connect.BoardWeb.Data.Rows;
 
-/// <summary>Replaces <see cref="IgnoredRows"/>, so that an upgrade adds no readers or rights (docs/ids.md). It runs before the board
-/// answers, and then until all members have been upgraded.</summary>
+/// <summary>Replaces <see cref="IgnoredRows"/>, so that an upgrade adds no readers or rights (docs/old-releases.md). It runs before
+/// the board answers, and then until all members have been upgraded.</summary>
 public sealed partial class RightsKeeper(
     BoardDatabase database,
     ChangeFeed feed,
