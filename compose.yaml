@@ -1,4 +1,4 @@
-# `docker compose up` builds the image and starts a board at http://localhost:8080 (docs/containers.md).
+# `docker compose up` builds the image and starts a board at http://localhost:8080 (docs/start/containers.md).
 # Your settings go into a file .env in this folder. config/container/public.env is an example with HTTPS and backups.
 # This file needs Docker Compose 2.30. With 2.24 to 2.29, work in config/container instead.
 name: connect

@@ -1,6 +1,6 @@
 namespace Connect.Node;
 
-/// <summary>The one budget of a node: it divides the memory among the programs (docs/memory.md).</summary>
+/// <summary>The one budget of a node: it divides the memory among the programs (docs/operate/memory.md).</summary>
 /// <param name="MiB">The memory for all programs of the node.</param>
 public readonly record struct NodeMemory(long MiB)
 {

@@ -43,7 +43,7 @@ def on_config(config: MkDocsConfig) -> None:
             if page in listed:
                 continue
             listed.add(page)
-            if page.parent.parent == DOCS:
+            if page.name == "README.md" and page.parent.parent == DOCS:
                 others = sorted(set(page.parent.glob("*.md")) - {page})
                 title = page.read_text("utf-8").partition("\n")[0].removeprefix("# ")
                 entries.append({title: [site_path(file) for file in [page, *others]]})

@@ -9,7 +9,7 @@ using Connect.Backup.Support;
 namespace Connect.Backup.Chains;
 
 /// <summary>Encrypts the files of a ring's continuous backup. It is derived once, because that takes a second. Each file has a passphrase
-/// of its own, so that none opens under the name of another (docs/backup-format.md).</summary>
+/// of its own, so that none opens under the name of another (docs/operate/backup-format.md).</summary>
 internal sealed class ChainKey(byte[] secret)
 {
     /// <summary>The key is random enough, so the lowest cost that a file may have is safe.</summary>

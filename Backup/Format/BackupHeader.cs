@@ -4,7 +4,8 @@ using Connect.Node.Settings;
 
 namespace Connect.Backup.Format;
 
-/// <summary>The first part of a backup's contents. The rows of <see cref="Tables"/> follow in this order (docs/backup.md).</summary>
+/// <summary>The first part of a backup's contents. The rows of <see cref="Tables"/> follow in this order
+/// (docs/operate/backup.md).</summary>
 internal sealed record BackupHeader
 {
     /// <summary>The first bytes of the contents. The number changes if older versions cannot read what follows.</summary>

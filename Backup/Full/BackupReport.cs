@@ -26,7 +26,7 @@ internal sealed record BackupReport(
 {
     public const string AboutVersions =
         "Warning: the bucket keeps deleted backups as old versions, with their erased posts. "
-        + "Its key may not list or delete versions (docs/backup.md).";
+        + "Its key may not list or delete versions (docs/operate/backup.md).";
 
     /// <summary>Nothing was changed.</summary>
     public bool DryRun { get; init; }

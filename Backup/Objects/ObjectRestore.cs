@@ -45,7 +45,8 @@ internal sealed class ObjectRestore(ObjectCopies copies, Guid ring, FileSettings
         if (new DriveInfo(folder).AvailableFreeSpace is var free && free < needed)
             throw new BackupException(
                 $"Nothing was restored: the files from the bucket need {needed >> 20:N0} MiB in the database, but {folder} has "
-                    + $"{free >> 20:N0} MiB. Free some space, or restore on the first node of a ring that has a bucket (docs/backup.md)."
+                    + $"{free >> 20:N0} MiB. Free some space, or restore on the first node of a ring that has a bucket "
+                    + "(docs/operate/backup.md)."
             );
     }
 

@@ -52,7 +52,10 @@ internal sealed class S3Calls(Func<AmazonS3Config, AmazonS3Client> connect, IRin
                 if (position?.Invoke() is { } now && now > furthest)
                     (failures, furthest) = (0, now);
                 if (++failures == Attempts || !CanPass(e))
-                    throw new BackupException($"{url}: {reason}. Check the address, the credentials and the region (docs/backup.md).", e);
+                    throw new BackupException(
+                        $"{url}: {reason}. Check the address, the credentials and the region (docs/operate/backup.md).",
+                        e
+                    );
                 progress.Doing($"Trying {url} again ({failures + 1} of {Attempts}): {reason}");
                 await Task.Delay(FirstPause * (1 << (failures - 1)), cancel);
             }

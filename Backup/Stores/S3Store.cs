@@ -39,7 +39,9 @@ internal sealed class S3Store : IBackupStore
         (_calls, _local) = (calls, new(cache));
         var parts = url[Scheme.Length..].Split('/', 2);
         if (parts[0].Length == 0 || !parts[0].All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_'))
-            throw new UsageException("The address must be like s3://bucket/prefix, without credentials or a port (docs/backup.md).");
+            throw new UsageException(
+                "The address must be like s3://bucket/prefix, without credentials or a port (docs/operate/backup.md)."
+            );
         var folder = parts is [_, var rest] ? rest.Trim('/') : "";
         (_bucket, _prefix) = (parts[0], folder.Length == 0 ? "" : folder + "/");
         _versions = new(calls, _bucket, _prefix);

@@ -9,12 +9,12 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Api;
 
-/// <summary>The shell examples in docs/api.md run without errors, and every API call has one.</summary>
+/// <summary>The shell examples in docs/reference/api.md run without errors, and every API call has one.</summary>
 public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Calls that need another site or a mail server. The text of docs/api.md names them, without an example.</summary>
+    /// <summary>Calls that need another site or a mail server. The text of docs/reference/api.md names them, without an example.</summary>
     private static readonly string[] WithoutExample =
     [
         "DELETE /logins/{id}",
@@ -64,7 +64,7 @@ public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mys
                 )
             )
             .ToList();
-        Assert.True(missing.Count == 0, $"docs/api.md has no example of {string.Join(", ", missing)}");
+        Assert.True(missing.Count == 0, $"docs/reference/api.md has no example of {string.Join(", ", missing)}");
         foreach (var call in WithoutExample)
             Assert.Contains($"`{call}`", Text(), StringComparison.Ordinal);
     }
@@ -124,7 +124,7 @@ public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mys
         return (run.ExitCode, await output, await trace);
     }
 
-    private static string Text() => File.ReadAllText(Path.Combine(Programs.Repository, "docs", "api.md"));
+    private static string Text() => File.ReadAllText(Path.Combine(Programs.Repository, "docs", "reference", "api.md"));
 
     private static IEnumerable<string> Blocks() => Block().Matches(Text()).Select(m => m.Groups[1].Value);
 

@@ -6,7 +6,7 @@ namespace Connect.BoardWeb.Tests.Histories;
 
 internal sealed class HistoryException(string message, Exception cause) : Exception(message, cause);
 
-/// <summary>One generated history (docs/histories.md). The seed decides the actions, the deliveries and what is read.</summary>
+/// <summary>One generated history (docs/internals/histories.md). The seed decides the actions, the deliveries and what is read.</summary>
 internal sealed class History(Replica there, Replica here, int seed)
 {
     private static readonly uint[] RemoteOrigins = [11, 12, 13];

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Histories;
 
-/// <summary>What a board shows depends only on its rows, and nobody reads what is not theirs (docs/histories.md).</summary>
+/// <summary>What a board shows depends only on its rows, and nobody reads what is not theirs (docs/internals/histories.md).</summary>
 public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, HistoryTests.Schemas schemas) : IClassFixture<HistoryTests.Schemas>
 {
     [Theory]

@@ -3,7 +3,8 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Connect.BoardWeb.Accounts;
 
-/// <summary>Closes endpoints to tokens of a person that somebody else has or may have created, and says why (docs/sign-in.md).</summary>
+/// <summary>Closes endpoints to tokens of a person that somebody else has or may have created, and says why
+/// (docs/use/sign-in.md).</summary>
 internal static class TokenLimits
 {
     /// <summary>For endpoints that change how a person signs in, or that have their private things.</summary>

@@ -7,7 +7,7 @@ using Connect.Node.Decisions;
 namespace Connect.BoardWeb.Data;
 
 /// <summary>
-/// The decision that removes everything that an account has written (docs/moderation.md). It is saved after a ban, and covers the rows
+/// The decision that removes everything that an account has written (docs/use/moderation.md). It is saved after a ban, and covers the rows
 /// from before the end of that ban, or before its next change. So nobody writes posts that only they can see. Columns and aliases must be
 /// constants, never input.
 /// </summary>

@@ -1,4 +1,5 @@
-// The editor of a form (docs/writing.md). The form's field always has the text as Markdown, so drafts and posting do not know the editor.
+// The editor of a form (docs/use/writing.md). The form's field always has the text as Markdown, so drafts and posting do not know the
+// editor.
 
 import { watchDock } from './dock.js';
 import { part, settled } from './elements.js';

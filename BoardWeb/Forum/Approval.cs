@@ -36,7 +36,7 @@ public sealed record Approval(Guid Id, string Value, string Reason)
     /// <summary>Held because the author is a new member.</summary>
     public const string OfNewMember = Waiting + "new";
 
-    /// <summary>Held because it may be spam (docs/spam.md). Only a post with <see cref="OfReports"/> was public before.</summary>
+    /// <summary>Held because it may be spam (docs/use/spam.md). Only a post with <see cref="OfReports"/> was public before.</summary>
     public const string OfRepeatedText = PostKinds.Suspect + "text",
         OfRepeatedLink = PostKinds.Suspect + "link",
         OfReports = PostKinds.Suspect + "reports",

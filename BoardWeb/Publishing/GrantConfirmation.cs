@@ -13,7 +13,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>A held grant as administrators see it.</summary>
-/// <param name="Kind">What was granted: one of the words in docs/revoked-rights.md.</param>
+/// <param name="Kind">What was granted: one of the words in docs/operate/revoked-rights.md.</param>
 /// <param name="About">Who or what got it.</param>
 /// <param name="By">The account that granted it.</param>
 /// <param name="Actor">Who made the token of that account; <paramref name="By"/> if nobody else did.</param>

@@ -5,7 +5,7 @@ using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Ring;
 
-/// <summary>The client of this node's daemon (docs/daemon-api.md).</summary>
+/// <summary>The client of this node's daemon (docs/reference/daemon-api.md).</summary>
 public interface IRingDaemonClient
 {
     /// <summary>Waits until enough other nodes have the written rows, or until <paramref name="wait"/> is over.</summary>

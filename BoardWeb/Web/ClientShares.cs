@@ -19,8 +19,8 @@ public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.Ma
 }
 
 /// <summary>
-/// Gives each client a share of the resources of this node, so that one client cannot use them up (docs/limits.md). A client's further
-/// requests wait for its earlier ones, and never for those from other addresses.
+/// Gives each client a share of the resources of this node, so that one client cannot use them up (docs/reference/limits.md). A client's
+/// further requests wait for its earlier ones, and never for those from other addresses.
 /// </summary>
 /// <param name="clientOf">Null if only the limits of the node apply to a request.</param>
 /// <param name="admission">Has the node's limit for pages and searches; null for none.</param>

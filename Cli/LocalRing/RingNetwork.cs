@@ -20,8 +20,8 @@ public sealed record NetworkPlan(string Name, string Prefix)
 }
 
 /// <summary>
-/// Gives every node of a local ring its own network namespace, so that tests can cut connections (docs/nemesis.md). A bridge in another
-/// namespace connects the nodes with each other and with this machine. It needs root and <c>ip</c> (iproute2).
+/// Gives every node of a local ring its own network namespace, so that tests can cut connections (docs/internals/nemesis.md). A bridge in
+/// another namespace connects the nodes with each other and with this machine. It needs root and <c>ip</c> (iproute2).
 /// </summary>
 internal static class RingNetwork
 {

@@ -7,7 +7,7 @@ using Connect.Node.Settings;
 
 namespace Connect.Cli.Machines;
 
-/// <summary>Tells the ring where to get the board's certificate, and waits for it (docs/https.md).</summary>
+/// <summary>Tells the ring where to get the board's certificate, and waits for it (docs/start/https.md).</summary>
 internal sealed class CertificateOrder(MachinePlan plan, SetupRequest request, MachineChanges changes, IRingProgress progress)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);

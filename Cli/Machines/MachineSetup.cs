@@ -223,7 +223,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         if (File.Exists(NodeCertificate.AuthorityFile) && inviter.AuthorityIn(File.ReadAllText(NodeCertificate.AuthorityFile)) is null)
             throw new SettingsException(
                 $"This machine is the node {current.Name} of another ring. Nothing was changed. To use it for the new ring, "
-                    + $"see 'Remove a machine' in {Installation.ProgramFolder}/docs/several-machines.md."
+                    + $"see 'Remove a machine' in {Installation.ProgramFolder}/docs/start/several-machines.md."
             );
     }
 

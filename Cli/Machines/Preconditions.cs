@@ -20,7 +20,8 @@ internal static class Preconditions
     {
         if (!Installation.HasThisProgram)
             throw new SettingsException(
-                "This command needs the installed package (docs/several-machines.md). To try Connect from a checkout, run ./connect up"
+                "This command needs the installed package (docs/start/several-machines.md). "
+                    + "To try Connect from a checkout, run ./connect up"
             );
         if (!Environment.IsPrivilegedProcess)
             throw new SettingsException("This command creates users, files and services. Run it as root, for example with sudo.");

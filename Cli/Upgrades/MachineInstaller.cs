@@ -19,9 +19,10 @@ internal sealed class MachineInstaller(UpgradeMembers members, string? keys) : I
     public async Task<string?> ObstacleAsync(UpgradeReport node, Release release, CancellationToken cancel)
     {
         if (node.IsForeground)
-            return $"{node.Name} is a node of connect run. Change its image or its programs first, and restart it (docs/containers.md).";
+            return $"{node.Name} is a node of connect run. Change its image or its programs first, and restart it "
+                + "(docs/start/containers.md).";
         if (node.Installer is not { } installer)
-            return $"{node.Name} was not installed from the package or the archive. Upgrade it by hand (docs/upgrades.md).";
+            return $"{node.Name} was not installed from the package or the archive. Upgrade it by hand (docs/operate/upgrades.md).";
         if (ReleaseVersion.Order.Compare(release.Version, node.Version) < 0)
             return installer.Kept.Contains(release.Version)
                 ? null

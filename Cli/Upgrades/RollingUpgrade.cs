@@ -6,7 +6,7 @@ using Connect.RingDaemon.Replication;
 namespace Connect.Cli.Upgrades;
 
 /// <summary>Goes around the ring and changes the version of one node at a time. At the first failure, all nodes go back
-/// (docs/upgrades.md).</summary>
+/// (docs/operate/upgrades.md).</summary>
 internal sealed class RollingUpgrade(UpgradeMembers members, INodeInstaller installer, ReleaseChoice choice, IRingProgress progress)
 {
     /// <summary>A ring that is not healthy at the start gets this long, because a busy node can miss a single check.</summary>

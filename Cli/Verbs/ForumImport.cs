@@ -8,7 +8,7 @@ using Connect.Node;
 
 namespace Connect.Cli.Verbs;
 
-/// <summary><c>import</c> for the dump of another forum (docs/moving-in.md).</summary>
+/// <summary><c>import</c> for the dump of another forum (docs/use/moving-in.md).</summary>
 internal sealed class ForumImport
 {
     /// <summary>Progress includes private messages and what is left out, which the report counts separately.</summary>

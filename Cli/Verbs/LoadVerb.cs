@@ -41,7 +41,7 @@ internal static partial class LoadVerb
             Description = string.Join(
                 '\n',
                 [
-                    "FILE: Your own scenario, in YAML or JSON (docs/load-scenarios.md).",
+                    "FILE: Your own scenario, in YAML or JSON (docs/operate/load-scenarios.md).",
                     .. BoardScenario.All.Select(s => $"{s.Name}: {s.Description} {s.Rate} requests per second."),
                     $"{Figure.Everything}: All figures of the report of 2012, on new rings.",
                     .. Figure.All.Select(f => $"{f.Name}: {f.Description}"),

@@ -76,7 +76,7 @@ internal static class SimulateVerb
         };
         var json = new Option<bool>("--json") { Description = "Print the results as JSON, without shortened stories" };
         var plants = new Option<bool>("--list-plants") { Description = "List the known bugs" };
-        var command = new Command("simulate", "Test the daemon's code with random faults in virtual time (docs/simulator.md).")
+        var command = new Command("simulate", "Test the daemon's code with random faults in virtual time (docs/internals/simulator.md).")
         {
             seeds,
             seed,

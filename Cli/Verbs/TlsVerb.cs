@@ -78,7 +78,7 @@ internal static class TlsVerb
             var authority = new CertificateAuthority(Path.GetFullPath(parse.GetValue(folder)!), TimeProvider.System);
             var (certificate, key) = authority.Issue(parse.GetValue(node)!, parse.GetValue(host)!, TimeSpan.FromDays(parse.GetValue(days)));
             parse.InvocationConfiguration.Output.WriteLine(
-                $"Copy {certificate}, {key} and {authority.CertificateFile} to {parse.GetValue(node)} (docs/several-machines.md)."
+                $"Copy {certificate}, {key} and {authority.CertificateFile} to {parse.GetValue(node)} (docs/start/several-machines.md)."
             );
             return ExitCodes.Done;
         });

@@ -6,7 +6,7 @@ using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Importers.Moving;
 
-/// <summary>A poll of a forum within the limits of the board (docs/polls.md).</summary>
+/// <summary>A poll of a forum within the limits of the board (docs/use/polls.md).</summary>
 internal sealed class MovedPoll
 {
     private readonly OldPoll _old;

@@ -2,8 +2,8 @@ namespace Connect.Node.Database;
 
 /// <summary>
 /// Releases before schema step 12 did not record who created a token. So an administrator can hold such a token of a person, and it opens
-/// no conversation until the person confirms it (docs/old-releases.md). The board enforces this, and <c>connect upgrade</c> counts the
-/// tokens.
+/// no conversation until the person confirms it (docs/operate/old-releases.md). The board enforces this, and <c>connect upgrade</c> counts
+/// the tokens.
 /// </summary>
 public static class UnconfirmedTokens
 {

@@ -1,7 +1,7 @@
 namespace Connect.Node.Decisions;
 
 /// <summary>The declaration of a kind of decision. Writing, repair, upgrade, import, erasure, the log and rewinds work from it
-/// (docs/decisions.md).</summary>
+/// (docs/internals/decisions.md).</summary>
 /// <param name="Name">The stored property. With a final hyphen, the beginning of many, such as one for each reader of a channel.</param>
 /// <param name="Right">What its author needs.</param>
 public sealed record DecisionKind(string Name, Right Right, Values Values)

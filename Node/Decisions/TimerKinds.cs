@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Connect.Node.Decisions;
 
-/// <summary>Decisions that lock or unpin a topic later (docs/timers.md). An empty value means no timer.</summary>
+/// <summary>Decisions that lock or unpin a topic later (docs/use/timers.md). An empty value means no timer.</summary>
 public static class TimerKinds
 {
     /// <summary>Topic: a round-trip time.</summary>

@@ -20,7 +20,8 @@ public sealed partial class Bucket : IDisposable
 
     /// <summary>What operators are told if <see cref="DeleteAsync"/> returns false.</summary>
     public const string VersionsStay =
-        "Erased files stay in the bucket as old versions. Let the key list and delete versions, and use no object lock (docs/files.md).";
+        "Erased files stay in the bucket as old versions. "
+        + "Let the key list and delete versions, and use no object lock (docs/use/files.md).";
 
     private const int BufferBytes = 256 << 10;
 

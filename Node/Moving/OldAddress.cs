@@ -27,7 +27,7 @@ public enum OldPlace
     Path,
 }
 
-/// <summary>What an address of another forum names (docs/moving-day.md).</summary>
+/// <summary>What an address of another forum names (docs/use/moving-day.md).</summary>
 /// <param name="Number">With a topic: the number of one of its posts, from 1; otherwise 0.</param>
 public sealed record OldAddress(OldPlace Kind, string Key, int Number = 0)
 {

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Connect.Node.Moving;
 
-/// <summary>The ids of the choices of an imported poll, as docs/polls.md describes them.</summary>
+/// <summary>The ids of the choices of an imported poll, as docs/use/polls.md describes them.</summary>
 public static class PollChoices
 {
     public static string IdOf(bool isMultiple, string question, string choice) =>

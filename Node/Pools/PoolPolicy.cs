@@ -3,7 +3,7 @@ using Connect.Node.Ring;
 
 namespace Connect.Node.Pools;
 
-/// <summary>The kind of workers in a pool. A ring has one pool of each kind (docs/pools.md).</summary>
+/// <summary>The kind of workers in a pool. A ring has one pool of each kind (docs/operate/pools.md).</summary>
 [JsonConverter(typeof(WordConverter<PoolKind>))]
 public enum PoolKind
 {
@@ -125,7 +125,7 @@ public sealed record PoolPolicy
         };
 
     /// <summary>The largest size. With more than 8 cache nodes, some would have only one of the 16 ranges. More than 12 board nodes were
-    /// never measured (docs/scaling.md).</summary>
+    /// never measured (docs/start/scaling.md).</summary>
     public static int LargestOf(PoolKind pool) => pool == PoolKind.Cache ? 8 : 12;
 
     /// <summary>Describes invalid values, for an operator.</summary>

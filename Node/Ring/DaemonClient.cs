@@ -9,7 +9,7 @@ using Connect.Node.Security;
 
 namespace Connect.Node.Ring;
 
-/// <summary>Calls the API of a daemon (docs/daemon-api.md). Every call has a deadline.</summary>
+/// <summary>Calls the API of a daemon (docs/reference/daemon-api.md). Every call has a deadline.</summary>
 /// <param name="url">The URL of the daemon.</param>
 /// <param name="token">The cluster's API token; null where none is needed.</param>
 /// <param name="caFile">The file with the trusted certificate authority for https.</param>

@@ -1,6 +1,6 @@
 namespace Connect.Node.Ring;
 
-/// <summary>A request to lock a document on the nodes that serve (docs/conditional-writes.md).</summary>
+/// <summary>A request to lock a document on the nodes that serve (docs/reference/conditional-writes.md).</summary>
 /// <param name="Id">New for each request.</param>
 /// <param name="Key">Empty for the whole collection.</param>
 /// <param name="WaitMilliseconds">How long it can wait for other requests.</param>

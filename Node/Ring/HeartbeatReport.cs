@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 namespace Connect.Node.Ring;
 
 /// <summary>
-/// The result of a board's last heartbeat (docs/heartbeats.md): whether its server can be read and written, and which heartbeats of other
-/// nodes have arrived. The board sends it to its daemon, and the daemon adds it to its node report.
+/// The result of a board's last heartbeat (docs/internals/heartbeats.md): whether its server can be read and written, and which heartbeats
+/// of other nodes have arrived. The board sends it to its daemon, and the daemon adds it to its node report.
 /// </summary>
 /// <param name="CannotRead">Why pages cannot be read; null if they can.</param>
 /// <param name="CannotWrite">Why posts cannot be written; null if they can.</param>

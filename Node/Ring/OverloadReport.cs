@@ -2,7 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace Connect.Node.Ring;
 
-/// <summary>The requests that a board has turned away in the last <see cref="Seconds"/>, by who sent them (docs/overload.md).</summary>
+/// <summary>The requests that a board has turned away in the last <see cref="Seconds"/>, by who sent them
+/// (docs/operate/overload.md).</summary>
 public sealed record OverloadReport
 {
     /// <summary>Longer than the pauses between the refusals of a crowd, and short enough to describe the present.</summary>

@@ -168,7 +168,7 @@ public sealed partial class RingCommands
         {
             null => Verb($"recover {node}"),
             { IsInstalled: true } => VerbOn(node, "recover"),
-            _ => $"restore a backup with the binary logs of {node} (docs/backup.md)",
+            _ => $"restore a backup with the binary logs of {node} (docs/operate/backup.md)",
         };
 
     /// <summary>What gives a node a new certificate.</summary>
@@ -190,7 +190,7 @@ public sealed partial class RingCommands
         };
 
     /// <summary>What to do if Elastic Load Balancing does not send people to the boards. No command starts it.</summary>
-    public const string CheckElb = "compare the listener, health check and security groups with docs/elastic-load-balancing.md";
+    public const string CheckElb = "compare the listener, health check and security groups with docs/operate/elastic-load-balancing.md";
 
     /// <summary>The command that starts the load balancer.</summary>
     /// <param name="node">The node whose machine has the load balancer; null if that is not known.</param>
@@ -207,9 +207,9 @@ public sealed partial class RingCommands
         _machines switch
         {
             null => Verb("join"),
-            { Run: not null } => "start connect run on further hosts, with --peers and --secret-file (docs/containers.md)",
+            { Run: not null } => "start connect run on further hosts, with --peers and --secret-file (docs/start/containers.md)",
             { IsInstalled: true } => On("a machine of the ring", Verb("invite")),
-            _ => "add a node on another machine (docs/several-machines.md)",
+            _ => "add a node on another machine (docs/start/several-machines.md)",
         };
 
     /// <summary>Changes a command that a daemon on another machine made: programs and key files are in other places here.</summary>

@@ -9,7 +9,7 @@ namespace Connect.Node.Ring;
 /// </summary>
 public sealed record RingReport
 {
-    /// <summary>The name for which the nodes answer (docs/dns.md); null while DNS is off.</summary>
+    /// <summary>The name for which the nodes answer (docs/start/dns.md); null while DNS is off.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? DnsName { get; init; }
 

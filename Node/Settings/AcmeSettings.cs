@@ -1,6 +1,6 @@
 namespace Connect.Node.Settings;
 
-/// <summary>Where the ring gets the board's certificate (docs/https.md).</summary>
+/// <summary>Where the ring gets the board's certificate (docs/start/https.md).</summary>
 /// <param name="Name">The board's host name, in ASCII.</param>
 /// <param name="Email">The address of the account at the certificate authority.</param>
 /// <param name="Server">The address of the authority's ACME directory.</param>

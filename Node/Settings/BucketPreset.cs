@@ -3,8 +3,8 @@ namespace Connect.Node.Settings;
 /// <summary>What a provider takes in an upload of several pieces. Sizes are in bytes.</summary>
 public sealed record BucketLimits(long MaxObject, int MinPiece, int MaxPieces);
 
-/// <summary>What a provider documents about its buckets (docs/files.md#providers). A preset only fills in the endpoint and the region. It
-/// is not stored, so earlier releases read the result.</summary>
+/// <summary>What a provider documents about its buckets (docs/use/files.md#providers). A preset only fills in the endpoint and the region.
+/// It is not stored, so earlier releases read the result.</summary>
 /// <param name="Endpoint">It can have one blank in capitals. Empty for Amazon S3.</param>
 /// <param name="Region">Empty if each bucket has its own.</param>
 /// <param name="Rights">What the key needs, in the provider's terms.</param>

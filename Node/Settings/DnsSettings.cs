@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 
 namespace Connect.Node.Settings;
 
-/// <summary>How the nodes answer for the board's name (docs/dns.md). One of the <see cref="RingSettings"/>.</summary>
+/// <summary>How the nodes answer for the board's name (docs/start/dns.md). One of the <see cref="RingSettings"/>.</summary>
 /// <param name="Name">The name that is delegated to the nodes, as from <see cref="HostName.Parse"/>.</param>
 public sealed partial record DnsSettings(string Name)
 {

@@ -13,8 +13,8 @@ public enum ElbTargetType
     Instance,
 }
 
-/// <summary>Settings for Elastic Load Balancing (docs/elastic-load-balancing.md). Except for <see cref="InstanceId"/>, they must be the
-/// same on every node. Credentials are no settings: the AWS SDK finds them.</summary>
+/// <summary>Settings for Elastic Load Balancing (docs/operate/elastic-load-balancing.md). Except for <see cref="InstanceId"/>, they must be
+/// the same on every node. Credentials are no settings: the AWS SDK finds them.</summary>
 public sealed partial class ElbSettings
 {
     /// <summary>The value of <c>loadBalancer:kind</c> for a target group of an Application or Network Load Balancer.</summary>

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Connect.Node.Settings;
 
-/// <summary>The mailbox from which the board reads replies and new topics (docs/mail.md). Only the ring has these settings, because any
+/// <summary>The mailbox from which the board reads replies and new topics (docs/use/mail.md). Only the ring has these settings, because any
 /// node can become the reader.</summary>
 public sealed record InboxSettings : IMailAccount
 {

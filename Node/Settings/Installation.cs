@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Connect.Node.Settings;
 
-/// <summary>The files and services of this machine's node: those of the installed package (docs/several-machines.md), or those
-/// below the folder of <c>connect run</c> (docs/containers.md).</summary>
+/// <summary>The files and services of this machine's node: those of the installed package (docs/start/several-machines.md), or those
+/// below the folder of <c>connect run</c> (docs/start/containers.md).</summary>
 public static class Installation
 {
     /// <summary>What people type to start the command line.</summary>

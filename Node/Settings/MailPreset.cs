@@ -25,7 +25,7 @@ public sealed record PresetServer(string Host, int Port, string Tls, string? Rig
     public bool Has(string? host) => FileSystemName.MatchesSimpleExpression(Host.Replace("{region}", "*", StringComparison.Ordinal), host);
 }
 
-/// <summary>What an email provider documents about its servers (docs/mail.md). It fills in settings, and is not stored.</summary>
+/// <summary>What an email provider documents about its servers (docs/use/mail.md). It fills in settings, and is not stored.</summary>
 /// <param name="PerDay">The emails that a new account can send in 24 hours; null if that is not known.</param>
 public sealed record MailPreset(string Name, string Title, PresetServer Smtp, PresetServer? Imap, int? PerDay)
 {

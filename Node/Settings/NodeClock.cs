@@ -1,7 +1,8 @@
 namespace Connect.Node.Settings;
 
-/// <summary>The time that the programs of a node use (docs/clocks.md). It is the machine's clock until that jumps. Then the earlier time
-/// goes on by the monotonic clock, until the daemon calls <see cref="Move"/>, or the board <see cref="Follow"/>. Thread-safe.</summary>
+/// <summary>The time that the programs of a node use (docs/operate/clocks.md). It is the machine's clock until that jumps. Then the earlier
+/// time goes on by the monotonic clock, until the daemon calls <see cref="Move"/>, or the board <see cref="Follow"/>.
+/// Thread-safe.</summary>
 public sealed class NodeClock : TimeProvider
 {
     /// <summary>Smaller jumps are followed at once: time synchronization makes them, and they do no harm.</summary>

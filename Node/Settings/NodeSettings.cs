@@ -343,7 +343,7 @@ public sealed partial class NodeSettings
         {
             yield return "daemon:url uses http on an address that other machines can reach. "
                 + "Anyone who can read the traffic gets the token that gives full access. Use https with certificates "
-                + "(./connect tls init; docs/several-machines.md), or set daemon:allowPlainHttp to true if the network is private, "
+                + "(./connect tls init; docs/start/several-machines.md), or set daemon:allowPlainHttp to true if the network is private, "
                 + "for example inside WireGuard";
         }
     }
@@ -547,10 +547,10 @@ public sealed class WebSettings
     public string SearchFile { get; set; } = "search.db";
 
     /// <summary>The language for people who have not chosen one and whose browser requests none that the board supports: <c>en</c>,
-    /// <c>de</c>, <c>es</c>, <c>fr</c>, <c>ja</c> or <c>pt</c> (docs/languages.md). <c>en</c> by default.</summary>
+    /// <c>de</c>, <c>es</c>, <c>fr</c>, <c>ja</c> or <c>pt</c> (docs/use/languages.md). <c>en</c> by default.</summary>
     public string Language { get; set; } = "en";
 
-    /// <summary>Shows on a topic's page who has it open (docs/attention.md). True by default.</summary>
+    /// <summary>Shows on a topic's page who has it open (docs/use/attention.md). True by default.</summary>
     public bool ShowReaders { get; set; } = true;
 
     /// <summary>Other sites with which people can sign in. None by default.</summary>

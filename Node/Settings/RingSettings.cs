@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Connect.Node.Settings;
 
-/// <summary>The settings that all nodes share (docs/ring-settings.md). Values that belong together are a group, and of each group the
+/// <summary>The settings that all nodes share (docs/start/ring-settings.md). Values that belong together are a group, and of each group the
 /// latest version counts. So nodes can exchange them in any order, and never mix two mail servers. Immutable.</summary>
 /// <param name="Groups">By name. A group that was removed stays, without values.</param>
 public sealed record RingSettings(ImmutableDictionary<string, SettingGroup> Groups)

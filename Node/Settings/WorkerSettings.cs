@@ -1,7 +1,7 @@
 namespace Connect.Node.Settings;
 
-/// <summary>Where the workers of the pools run (docs/pools.md). The same on every node. Sizes and policies are not here, because they
-/// change without a restart.</summary>
+/// <summary>Where the workers of the pools run (docs/operate/pools.md). The same on every node. Sizes and policies are not here, because
+/// they change without a restart.</summary>
 public sealed class WorkerSettings
 {
     /// <summary>The program of a cache node that runs as a local process.</summary>
@@ -47,7 +47,7 @@ public sealed class Ec2WorkerSettings
     /// <summary>The id of the launch template for cache nodes; empty if they run as local processes.</summary>
     public string CacheTemplate { get; set; } = "";
 
-    /// <summary>The id of the launch template for board nodes. Its user data must join the ring (docs/ec2.md).</summary>
+    /// <summary>The id of the launch template for board nodes. Its user data must join the ring (docs/start/ec2.md).</summary>
     public string BoardTemplate { get; set; } = "";
 
     /// <summary>New instances are spread over these subnets. Empty if the templates name one.</summary>

@@ -1,6 +1,6 @@
 namespace Connect.Node.Settings;
 
-/// <summary>The values of the setting <c>zone</c>. A zone is a group of nodes that can fail together (docs/zones.md).</summary>
+/// <summary>The values of the setting <c>zone</c>. A zone is a group of nodes that can fail together (docs/start/zones.md).</summary>
 public static class ZoneName
 {
     /// <summary>The value of a node whose location is not known.</summary>

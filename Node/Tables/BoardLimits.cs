@@ -1,6 +1,6 @@
 namespace Connect.Node.Tables;
 
-/// <summary>The limits of the board that an import must keep too (docs/limits.md). Lengths are in characters.</summary>
+/// <summary>The limits of the board that an import must keep too (docs/reference/limits.md). Lengths are in characters.</summary>
 public static class BoardLimits
 {
     /// <summary>Of an account or a group.</summary>

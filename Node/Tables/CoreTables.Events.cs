@@ -3,7 +3,7 @@ using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
 
-// Events (docs/events.md). Daemons must know the tables, because they erase them with their post or account.
+// Events (docs/use/events.md). Daemons must know the tables, because they erase them with their post or account.
 public static partial class CoreTables
 {
     /// <summary>In characters: enough for a postal address.</summary>

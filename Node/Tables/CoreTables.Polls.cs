@@ -3,7 +3,7 @@ using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
 
-// Polls (docs/polls.md). Daemons must know the tables, because they erase them with their post.
+// Polls (docs/use/polls.md). Daemons must know the tables, because they erase them with their post.
 public static partial class CoreTables
 {
     /// <summary>The longest list of choices of a poll, and of their ids in a vote, in characters.</summary>

@@ -2,7 +2,7 @@ using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
 
-// Previews of other sites (docs/posts.md). Daemons must know the table, because they erase its rows with their post.
+// Previews of other sites (docs/use/posts.md). Daemons must know the table, because they erase its rows with their post.
 public static partial class CoreTables
 {
     /// <summary>In characters.</summary>

@@ -2,8 +2,8 @@ using Connect.Node.Decisions;
 
 namespace Connect.Node.Tables;
 
-/// <summary>The declaration of a replicated table. Writing, following, export, import, erasure and moving work from it (docs/tables.md).
-/// Each table has one instance. All names and all SQL in it are constants, never input.</summary>
+/// <summary>The declaration of a replicated table. Writing, following, export, import, erasure and moving work from it
+/// (docs/internals/tables.md). Each table has one instance. All names and all SQL in it are constants, never input.</summary>
 public sealed class Table
 {
     /// <summary>Values of <see cref="Grants"/>.</summary>

@@ -18,7 +18,7 @@ public sealed class TestQueueTests : IDisposable
         cd checkout
         export GIT_CONFIG_GLOBAL=/dev/null
         git init --quiet --initial-branch=main
-        mkdir docs && touch docs/guarantees.md && git add docs
+        mkdir -p docs/start && touch docs/start/guarantees.md && git add docs
         commit() { git -c user.name=test -c user.email=test@example.org commit --quiet --allow-empty --message=change; }
         group() {
           echo "$1" >>../ran

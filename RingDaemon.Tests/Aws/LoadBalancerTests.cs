@@ -79,7 +79,7 @@ public sealed partial class LoadBalancerTests(Moto moto) : IDisposable
     public async Task The_signatures_are_valid_and_the_permissions_in_the_manual_are_enough(ElbVariant variant)
     {
         await CreateAsync(variant);
-        var manual = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs/elastic-load-balancing.md"));
+        var manual = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs/operate/elastic-load-balancing.md"));
         var actions = ActionName().Matches(manual).Select(m => $"{Service}:{m.Value}").Distinct();
         await moto.RestrictAsync(actions, async key =>
         {

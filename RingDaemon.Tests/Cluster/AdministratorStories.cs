@@ -14,7 +14,7 @@ public sealed class MariaDbAdministratorStories(MariaDbRing ring) : Administrato
 [Collection<MySqlRing>, Trait("Run", "all")]
 public sealed class MySqlAdministratorStories(MySqlRing ring) : AdministratorStories(ring);
 
-/// <summary>What an administrator types on one database server (docs/changes-by-hand.md).</summary>
+/// <summary>What an administrator types on one database server (docs/operate/changes-by-hand.md).</summary>
 [Trait("Part", "repairs")]
 public abstract class AdministratorStories(TestRing ring)
 {

@@ -4,9 +4,9 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>The short version of scripts/nemesis (docs/nemesis.md): a few faults with a fixed seed, on real servers in network namespaces.
-/// It needs root, and fails with that reason if it cannot create a namespace. It needs an idle machine: if another ring runs, the nodes
-/// miss the timeouts of 30 s.</summary>
+/// <summary>The short version of scripts/nemesis (docs/internals/nemesis.md): a few faults with a fixed seed, on real servers in network
+/// namespaces. It needs root, and fails with that reason if it cannot create a namespace. It needs an idle machine: if another ring runs,
+/// the nodes miss the timeouts of 30 s.</summary>
 [Collection("rings with wires"), Trait("Needs", "idle machine")]
 public sealed class NemesisStories
 {

@@ -6,7 +6,7 @@ using Connect.Cli.Verbs;
 
 namespace Connect.RingDaemon.Tests.Manual;
 
-/// <summary>Creates <c>docs/commands.md</c> from the commands of the command line.</summary>
+/// <summary>Creates <c>docs/reference/commands.md</c> from the commands of the command line.</summary>
 internal static class CommandReference
 {
     /// <summary>An option that this many commands have, with the same meaning, is explained only once.</summary>
@@ -28,7 +28,7 @@ internal static class CommandReference
             "# Commands",
             "",
             "Type `./connect` in a checkout, and `connect` on an installed machine. `--help` after a command shows more examples.",
-            "[Operations](operations.md) has exit codes, limits and times.",
+            "[Operations](../operate/operations.md) has exit codes, limits and times.",
             "",
             "## Common options",
             .. Paragraph(common),

@@ -4,7 +4,7 @@ using Connect.RingDaemon.Replication;
 
 namespace Connect.RingDaemon.Tests.Manual;
 
-/// <summary>docs/guarantees.md agrees with what <c>scripts/test</c> runs.</summary>
+/// <summary>docs/start/guarantees.md agrees with what <c>scripts/test</c> runs.</summary>
 public sealed partial class GuaranteeTests
 {
     private const string Default = "default",
@@ -50,7 +50,8 @@ public sealed partial class GuaranteeTests
     private static List<Row> Rows()
     {
         var rows = new List<Row>();
-        foreach (var line in File.ReadLines(Path.Combine(Programs.Repository, "docs/guarantees.md")).Where(line => line.StartsWith('|')))
+        var guarantees = Path.Combine(Programs.Repository, "docs/start/guarantees.md");
+        foreach (var line in File.ReadLines(guarantees).Where(line => line.StartsWith('|')))
         {
             var cells = line.Split('|', StringSplitOptions.TrimEntries)[1..^1];
             if (cells[0] is not ("promise" or "---"))

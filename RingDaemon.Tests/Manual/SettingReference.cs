@@ -5,7 +5,8 @@ using Connect.Node.Settings;
 
 namespace Connect.RingDaemon.Tests.Manual;
 
-/// <summary>Creates <c>docs/settings.md</c>: names and defaults from <see cref="NodeSettings"/>, meanings from the sample file.</summary>
+/// <summary>Creates <c>docs/reference/settings.md</c>: names and defaults from <see cref="NodeSettings"/>, meanings from the sample
+/// file.</summary>
 internal static partial class SettingReference
 {
     /// <summary>Each setting that the programs read, like <c>database:port</c>, with its default value.</summary>
@@ -52,15 +53,16 @@ internal static partial class SettingReference
         [
             "# Settings",
             "",
-            "Each node has a file `node.json`, like [node.sample.json](../config/node.sample.json). Relative paths start at its folder.",
+            "Each node has a file `node.json`, like [node.sample.json](../../config/node.sample.json). Relative paths start at its folder.",
             "An environment variable overrides a value: `CONNECT__Database__Port=3307`. After a change, restart the daemon and the board.",
-            "Defaults are in parentheses. Administrators change the [settings of the board](moderation.md#board-settings) in the browser.",
-            "Mail, sign-in providers, trusted proxies and alerts are better [set once for the ring](ring-settings.md).",
+            "Defaults are in parentheses. Administrators change the",
+            "[settings of the board](../use/moderation.md#board-settings) in the browser.",
+            "Mail, sign-in providers, trusted proxies and alerts are better [set once for the ring](../start/ring-settings.md).",
             "",
         ];
         foreach (var (names, text) in Explained().OrderBy(group => Section(group.Names[0]), StringComparer.Ordinal))
         {
-            var meaning = Page().Replace(text, "[$1]($1.md$2)");
+            var meaning = Page().Replace(text, "[$2](../$1/$2.md$3)");
             var section = Section(names[0]);
             if (names[0] != section)
             {
@@ -107,6 +109,6 @@ internal static partial class SettingReference
     [GeneratedRegex("""^"(\w+)": """)]
     private static partial Regex Key();
 
-    [GeneratedRegex(@"docs/([\w/-]+)\.md(#[\w-]+)?")]
+    [GeneratedRegex(@"docs/(\w+)/([\w-]+)\.md(#[\w-]+)?")]
     private static partial Regex Page();
 }

@@ -175,7 +175,7 @@ public sealed class ScenarioFileTests : IDisposable
             Assert.NotEmpty(ScenarioFile.Read(Path.Combine(Provenance.Repository, $"loadtests/examples/{name}.yaml")).Requests);
         _folder.Write("posts.csv", "");
         _folder.Write("users.csv", "");
-        var manual = File.ReadAllText(Path.Combine(Provenance.Repository, "docs/load-scenarios.md"));
+        var manual = File.ReadAllText(Path.Combine(Provenance.Repository, "docs/operate/load-scenarios.md"));
         var examples = manual.Split("```yaml\n")[1..].Select(text => text.Split("```")[0]).ToArray();
         Assert.NotEmpty(examples);
         foreach (var example in examples)

@@ -8,8 +8,8 @@ using Connect.RingDaemon.Tests.Machines;
 
 namespace Connect.RingDaemon.Tests.Versions;
 
-/// <summary>The steps of docs/versions.md from Debian 12 (MariaDB 10.11, HAProxy 2.6) to Debian 13 (MariaDB 11.8, HAProxy 3.0), and what
-/// must work there. It is one story, because machines are expensive.</summary>
+/// <summary>The steps of docs/start/versions.md from Debian 12 (MariaDB 10.11, HAProxy 2.6) to Debian 13 (MariaDB 11.8, HAProxy 3.0), and
+/// what must work there. It is one story, because machines are expensive.</summary>
 [Trait("Run", "all")]
 public sealed class DebianUpgradeStory(ITestOutputHelper output) : MachineStory(output)
 {

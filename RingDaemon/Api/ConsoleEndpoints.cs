@@ -4,7 +4,8 @@ using Connect.RingDaemon.Health.Heartbeats;
 
 namespace Connect.RingDaemon.Api;
 
-/// <summary>The calls for the board's console (docs/console.md). A board calls only its own daemon, which asks the other members.</summary>
+/// <summary>The calls for the board's console (docs/operate/console.md). A board calls only its own daemon, which asks the other
+/// members.</summary>
 public static class ConsoleEndpoints
 {
     public static void AddConsole(this IServiceCollection services) =>

@@ -9,7 +9,7 @@ using Connect.RingDaemon.Daemon;
 
 namespace Connect.RingDaemon.Api;
 
-/// <summary>The calls of docs/daemon-api.md with which members compare their rows.</summary>
+/// <summary>The calls of docs/reference/daemon-api.md with which members compare their rows.</summary>
 internal static class ConvergenceEndpoints
 {
     public static void MapConvergence(this RouteGroupBuilder v1)

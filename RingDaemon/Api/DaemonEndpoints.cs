@@ -15,7 +15,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.RingDaemon.Api;
 
-/// <summary>The HTTP API of docs/daemon-api.md.</summary>
+/// <summary>The HTTP API of docs/reference/daemon-api.md.</summary>
 public static class DaemonEndpoints
 {
     private const int MaxSealedBody = 256 << 10;

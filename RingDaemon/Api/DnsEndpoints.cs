@@ -5,7 +5,7 @@ using Connect.RingDaemon.Daemon;
 
 namespace Connect.RingDaemon.Api;
 
-/// <summary>The services and calls with which the nodes answer for the board's name (docs/dns.md).</summary>
+/// <summary>The services and calls with which the nodes answer for the board's name (docs/start/dns.md).</summary>
 internal static class DnsEndpoints
 {
     public static void AddDns(this IServiceCollection services, NodeSettings settings)

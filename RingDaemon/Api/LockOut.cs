@@ -40,7 +40,7 @@ public sealed class LockOut(
             + "SELECT User, Host FROM mysql.user; SELECT EVENT_SCHEMA, EVENT_NAME FROM information_schema.EVENTS",
         "Install the machine again before it joins, and give it another address: its certificate stays valid for the old one.",
         "If it was set up by init or join, its root could read the key of the certificate authority. Replace the authority "
-            + "(docs/several-machines.md, TLS).",
+            + "(docs/start/several-machines.md, TLS).",
     ];
 
     /// <summary>The step that is running; null if there is none.</summary>

@@ -10,7 +10,7 @@ using Connect.RingDaemon.Pools.Ec2;
 
 namespace Connect.RingDaemon.Api;
 
-/// <summary>The calls for pools (docs/pools.md). Any daemon accepts them, and passes orders on to the controller.</summary>
+/// <summary>The calls for pools (docs/operate/pools.md). Any daemon accepts them, and passes orders on to the controller.</summary>
 public static class PoolEndpoints
 {
     private const string NoController = "No node controls the pools, because this node does not see a majority of the ring.";

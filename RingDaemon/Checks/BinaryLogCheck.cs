@@ -9,7 +9,7 @@ namespace Connect.RingDaemon.Checks;
 
 /// <summary>
 /// Finds binary logs whose files were removed under the running server, and makes the server forget them. Nothing is lost: a node that
-/// still needs them copies the rows (docs/resync.md).
+/// still needs them copies the rows (docs/internals/resync.md).
 /// </summary>
 /// <param name="database">This node's server.</param>
 public sealed class BinaryLogCheck(Database database, ServerActivity activity, IAudit audit, RingCommands commands, NodeSettings settings)

@@ -31,7 +31,7 @@ public sealed class ServerVersionCheck(NodeSettings settings, Func<View> view) :
                 "",
                 ProblemKind.MixedServers,
                 $"{string.Join("; ", series)}. An older server may not understand what a newer one writes",
-                "upgrade the older servers, one at a time (docs/versions.md)"
+                "upgrade the older servers, one at a time (docs/start/versions.md)"
             );
     }
 

@@ -64,7 +64,7 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
         if (byTable.Count > 0)
             audit.Add(
                 "erase",
-                "requested by an administrator, or by closing an account (docs/moderation.md)",
+                "requested by an administrator, or by closing an account (docs/use/moderation.md)",
                 string.Join(", ", byTable.Select(c => $"the text of {c.Value} rows of {c.Key}").Order(StringComparer.Ordinal))
             );
         return byTable;

@@ -3,7 +3,7 @@ using Connect.Node.Settings;
 
 namespace Connect.RingDaemon.Daemon;
 
-/// <summary>Handles the files of a state folder that cannot be read (docs/stored-state.md). Often there are several.</summary>
+/// <summary>Handles the files of a state folder that cannot be read (docs/reference/stored-state.md). Often there are several.</summary>
 public static class DamagedState
 {
     /// <summary>Added to the name of a file that is set aside.</summary>

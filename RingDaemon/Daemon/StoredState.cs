@@ -11,7 +11,7 @@ public interface IStateFile<T>
     void Write(T? content);
 }
 
-/// <summary>What a daemon stores about its own node (docs/stored-state.md).</summary>
+/// <summary>What a daemon stores about its own node (docs/reference/stored-state.md).</summary>
 /// <param name="Server">The identity of its database server, and its last transaction. Null if the node never served.</param>
 /// <param name="Resync">The state of an unfinished resync.</param>
 /// <param name="Requests">The requests of operators.</param>

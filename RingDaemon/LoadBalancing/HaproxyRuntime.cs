@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Connect.RingDaemon.LoadBalancing;
 
 /// <summary>Controls HAProxy through its runtime socket. Each command uses one connection, as HAProxy's manual recommends for scripts, and
-/// the answer ends with the connection. Tested with HAProxy 2.6 (docs/load-balancing.md).</summary>
+/// the answer ends with the connection. Tested with HAProxy 2.6 (docs/operate/load-balancing.md).</summary>
 /// <param name="socketPath">The path of the runtime socket.</param>
 /// <param name="backend">The backend with the boards. It has a server for each node, with the node's name.</param>
 /// <param name="deadline">The deadline of one command; half a second if null.</param>

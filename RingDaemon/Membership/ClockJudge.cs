@@ -11,8 +11,8 @@ public sealed record ClockReading(string Name, TimeSpan Used, TimeSpan Machine, 
 /// <param name="IsFirst">No member used the new time yet.</param>
 public sealed record ClockMove(TimeSpan By, bool IsFirst);
 
-/// <summary>Decides which time a node uses (docs/clocks.md): that of most machines, once it has lasted. Without such a majority, the time
-/// that most nodes use, and of these the oldest. It has no clock and no connections.</summary>
+/// <summary>Decides which time a node uses (docs/operate/clocks.md): that of most machines, once it has lasted. Without such a majority,
+/// the time that most nodes use, and of these the oldest. It has no clock and no connections.</summary>
 /// <param name="me">The name of this node.</param>
 public sealed class ClockJudge(string me)
 {

@@ -28,7 +28,7 @@ public enum Phase
     /// <summary>It is being drained before it leaves permanently.</summary>
     Leaving,
 
-    /// <summary>Its data is repaired by a resync (docs/resync.md). It is not a source, and copies on it do not count.</summary>
+    /// <summary>Its data is repaired by a resync (docs/internals/resync.md). It is not a source, and copies on it do not count.</summary>
     [JsonStringEnumMemberName("mending")]
     Resyncing,
 }

@@ -12,7 +12,7 @@ using Connect.RingDaemon.Ring;
 namespace Connect.RingDaemon.Pools;
 
 /// <summary>Controls both pools while this node is the controller (<see cref="ControllerOf"/>): collects the work of all boards, lets the
-/// policies judge it, brings the pools to their sizes, and tells all members (docs/pools.md).</summary>
+/// policies judge it, brings the pools to their sizes, and tells all members (docs/operate/pools.md).</summary>
 public sealed class PoolController(
     NodeSettings node,
     IMembership membership,

@@ -7,7 +7,7 @@ namespace Connect.RingDaemon.Pools;
 /// <param name="Reason">Why, with its numbers.</param>
 public sealed record Judgement(int Size, string Reason);
 
-/// <summary>Decides the size of an automatic pool (docs/pools.md#automatic-size). It has no clock and no connections.</summary>
+/// <summary>Decides the size of an automatic pool (docs/operate/pools.md#automatic-size). It has no clock and no connections.</summary>
 public sealed class PoolJudge
 {
     /// <summary>With fewer lookups in a period, the miss rate counts as 0.</summary>

@@ -2,7 +2,7 @@ namespace Connect.RingDaemon.Replication;
 
 /// <summary>
 /// Whether anything but heartbeats happens on the own server. Two checks always run and tell: the server's counters of statements, and its
-/// binary log. While both show nothing, other checks would find nothing either, and run rarely (docs/idle-nodes.md). Thread-safe.
+/// binary log. While both show nothing, other checks would find nothing either, and run rarely (docs/internals/idle-nodes.md). Thread-safe.
 /// </summary>
 public sealed class ServerActivity(TimeProvider time)
 {

@@ -1,6 +1,6 @@
 namespace Connect.RingDaemon.Ring;
 
-/// <summary>Why a server needs a resync (docs/resync.md).</summary>
+/// <summary>Why a server needs a resync (docs/internals/resync.md).</summary>
 public enum DamageKind
 {
     /// <summary>It has lost transactions that it had already sent to other nodes, for example because an old backup was restored. It would

@@ -1,4 +1,4 @@
-# Three nodes in two zones behind an Application Load Balancer. docs/ec2.md explains it. It has never run against AWS.
+# Three nodes in two zones behind an Application Load Balancer. docs/start/ec2.md explains it. It has never run against AWS.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: Connect, a message board on three EC2 instances
 
@@ -23,7 +23,7 @@ Parameters:
     AllowedPattern: "[A-Za-z0-9/._-]+[.]deb"
   ReleaseKey:
     Type: String
-    Description: The PUBLIC key that signs releases, as one line of base64 (docs/ec2.md)
+    Description: The PUBLIC key that signs releases, as one line of base64 (docs/start/ec2.md)
     AllowedPattern: "[A-Za-z0-9+/]+=*"
   KeyName:
     Type: AWS::EC2::KeyPair::KeyName
@@ -192,7 +192,7 @@ Resources:
       FromPort: 6380
       ToPort: 6411
 
-  # The load balancer. The daemons register and deregister the targets (docs/elastic-load-balancing.md).
+  # The load balancer. The daemons register and deregister the targets (docs/operate/elastic-load-balancing.md).
 
   Balancer:
     Type: AWS::ElasticLoadBalancingV2::LoadBalancer

@@ -1,4 +1,4 @@
-# Three nodes on one host (docs/containers.md). node1 keeps the volume and the board of compose.yaml.
+# Three nodes on one host (docs/start/containers.md). node1 keeps the volume and the board of compose.yaml.
 #
 #   mkdir -m 700 secrets && head -c 32 /dev/urandom | base64 >secrets/join && chmod 644 secrets/join
 #   echo COMPOSE_FILE=compose.three.yaml >>.env

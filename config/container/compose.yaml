@@ -1,4 +1,4 @@
-# One node, like compose.yaml in the top folder, with your settings in a file .env in this folder (docs/containers.md).
+# One node, like compose.yaml in the top folder, with your settings in a file .env in this folder (docs/start/containers.md).
 # Here Compose reads the settings itself. That works from version 2.24 on, and with all forms of lines that Compose knows.
 name: connect
 

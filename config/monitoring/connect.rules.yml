@@ -1,4 +1,4 @@
-# Alert rules for Prometheus (docs/alerts.md). Severities:
+# Alert rules for Prometheus (docs/operate/alerts.md). Severities:
 #   critical  users cannot use the board, or nothing is known about it
 #   warning   the board works, but a part of it does not
 #   info      look at it on the next working day

@@ -1,4 +1,4 @@
-# A sample configuration of Prometheus for a ring of three nodes (docs/alerts.md). Keep the names of the jobs and the label "ring":
+# A sample configuration of Prometheus for a ring of three nodes (docs/operate/alerts.md). Keep the names of the jobs and the label "ring":
 # the rules and the dashboard use them.
 global:
   scrape_interval: 15s

@@ -19,7 +19,7 @@ group() {
 # is_complete NAME PLANNED   Fails and says why if a group has not run what it should. A runner that is asked to stop can end with 0.
 is_complete() {
   local faults
-  faults=$(jq -r --arg name "$1" --argjson planned "$2" --rawfile page docs/guarantees.md '.results.tests
+  faults=$(jq -r --arg name "$1" --argjson planned "$2" --rawfile page docs/start/guarantees.md '.results.tests
     | (select(length < $planned) | "\($name): only \(length) of \($planned) tests have run."),
       (.[] | select(.status | IN("passed", "failed") | not) | .extra.method | select("`\(.)`" | inside($page))
         | "\(.) has not run, although it tests a guarantee.")' "$(log_of "$1").json") || return

@@ -2,7 +2,7 @@
 #
 # Input: all tests, as xUnit lists them. $only: a part, a pattern or "".
 # $run: normal, slow (what normal leaves out), full (both), fast, all, promises or pattern.
-# $page: the text of docs/guarantees.md. $costs: costs.json in a list. Further arguments: the names of the parts.
+# $page: the text of docs/start/guarantees.md. $costs: costs.json in a list. Further arguments: the names of the parts.
 
 # A process needs up to a minute to start its servers and compile its code, so groups are large. An interrupted run loses two of them.
 def seconds_of_group: 500;

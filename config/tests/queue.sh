@@ -16,7 +16,7 @@ all_tests() {
 }
 
 plan() {
-  all_tests | jq --arg run "$run" --arg only "$only" --rawfile page docs/guarantees.md --slurpfile costs config/tests/costs.json \
+  all_tests | jq --arg run "$run" --arg only "$only" --rawfile page docs/start/guarantees.md --slurpfile costs config/tests/costs.json \
     --from-file config/tests/plan.jq --args "${parts[@]}"
 }
 

@@ -24,7 +24,7 @@ internal static class NemesisVerb
         var output = Path.Combine(Provenance.Repository, "artifacts/nemesis");
         return new(
             "nemesis",
-            "Causes random faults in a ring of real servers under load and stops at the first violation (docs/nemesis.md).",
+            "Causes random faults in a ring of real servers under load and stops at the first violation (docs/internals/nemesis.md).",
             Site.Own(engine, Options.RingSize(), Options.Port(), data),
             [minutes, seed, only, except, first, faults, rate, keepGoing, Options.SecondSource(), list, sum],
             async (run, cancel) =>

@@ -1,5 +1,5 @@
 # ./connect load loadtests/examples/api.yaml
-# The format is described in docs/load-scenarios.md.
+# The format is described in docs/operate/load-scenarios.md.
 description: Programs read and post through the API.
 
 data:

@@ -1,5 +1,5 @@
 # ./connect load loadtests/examples/forms.yaml
-# The format is described in docs/load-scenarios.md.
+# The format is described in docs/operate/load-scenarios.md.
 description: Members read pages and send forms, as a browser without scripts does.
 
 data:

@@ -2,7 +2,7 @@ using Connect.BoardWeb.Tests.Histories.Acting.Rules;
 
 namespace Connect.BoardWeb.Tests.Histories.Acting;
 
-/// <summary>One generated history of acting (docs/histories.md): short episodes, each about one topic and one account.</summary>
+/// <summary>One generated history of acting (docs/internals/histories.md): short episodes, each about one topic and one account.</summary>
 internal sealed class ActingHistory(ActingBoard board, Player player, Random random)
 {
     private static readonly List<string> ThemesInTopic =

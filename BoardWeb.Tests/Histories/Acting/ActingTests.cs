@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Histories.Acting;
 
-/// <summary>What somebody can bring about depends only on their rights, not on the path that they take (docs/histories.md).</summary>
+/// <summary>What somebody can bring about depends only on their rights, not on the path that they take
+/// (docs/internals/histories.md).</summary>
 public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTests.Stages stages) : IClassFixture<ActingTests.Stages>
 {
     /// <summary>The steps of a history. In longer ones, few places stay private.</summary>

@@ -6,8 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Connect.BoardWeb.Tests.Histories.Leaks;
 
 /// <summary>
-/// What a reader may not see changes no answer (docs/histories.md). Each reader gets a new second board, because one that remembered
-/// hidden rows would have the same leaks as the first.
+/// What a reader may not see changes no answer (docs/internals/histories.md). Each reader gets a new second board, because one that
+/// remembered hidden rows would have the same leaks as the first.
 /// </summary>
 /// <param name="whole">It has all rows of the history.</param>
 /// <param name="part">Its rows are replaced for each reader.</param>

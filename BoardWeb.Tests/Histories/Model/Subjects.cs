@@ -1,6 +1,6 @@
 namespace Connect.BoardWeb.Tests.Histories.Model;
 
-// The rules of docs/private-places.md, docs/groups.md and docs/moderation.md. They must use no code of the board.
+// The rules of docs/use/private-places.md, docs/use/groups.md and docs/use/moderation.md. They must use no code of the board.
 
 /// <summary>Numbers that grow in the order of the actions.</summary>
 internal static class Moments

@@ -1,6 +1,6 @@
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
 
-// The rules of docs/rare-cases.md for a partition. They must use no code of the board.
+// The rules of docs/operate/rare-cases.md for a partition. They must use no code of the board.
 
 /// <summary>Each includes fewer people than the previous one.</summary>
 internal enum Readers

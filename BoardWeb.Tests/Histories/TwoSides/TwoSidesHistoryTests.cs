@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
 
-/// <summary>After a partition, no undeleted post is unreachable and no restriction is lost (docs/histories.md).</summary>
+/// <summary>After a partition, no undeleted post is unreachable and no restriction is lost (docs/internals/histories.md).</summary>
 public sealed class TwoSidesHistoryTests(MariaDbStage mariaDb, MySqlStage mysql, SharedSides shared) : IClassFixture<SharedSides>
 {
     /// <summary>So many histories share two boards, whose rows are all compared at each exchange.</summary>

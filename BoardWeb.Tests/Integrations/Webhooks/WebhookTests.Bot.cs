@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Integrations.Webhooks;
 
-// The code and the commands of docs/bots.md, as they stand there.
+// The code and the commands of docs/reference/bots.md, as they stand there.
 public sealed partial class WebhookTests
 {
     [Fact]
@@ -67,5 +67,5 @@ public sealed partial class WebhookTests
 
     /// <summary>The first block of code in this language.</summary>
     private static string BlockOf(string page, string language) =>
-        File.ReadAllText(Path.Combine(Programs.Repository, "docs", page)).Split($"```{language}\n")[1].Split("```")[0];
+        File.ReadAllText(Path.Combine(Programs.Repository, "docs", "reference", page)).Split($"```{language}\n")[1].Split("```")[0];
 }

@@ -200,7 +200,7 @@ public sealed partial class WebhookTests
         await using var receiver = await WebhookReceiver.StartAsync();
         var stage = await stages.BeginAsync(engine);
         var names = stage.A.Service<FeatureEvents>().Names;
-        var manual = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "webhooks.md"));
+        var manual = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "reference", "webhooks.md"));
         Assert.All(names, name => Assert.True(name.Length <= 20 && manual.Contains($"`{name}`", StringComparison.Ordinal), name));
         // The tests of timers let one fire.
         string[] events = [.. names.Except([.. WebhookEvent.OfAllReleases, "timer.fired"])];

@@ -15,7 +15,7 @@ namespace Connect.BoardWeb.Accounts.TwoFactor;
 /// <param name="RecoveryHashes">The recovery codes that have not been used.</param>
 public sealed record SecondFactor(Guid Id, string Secret, IReadOnlyList<string> RecoveryHashes);
 
-/// <summary>Turns two-factor authentication on and off, and checks its codes (docs/sign-in.md).</summary>
+/// <summary>Turns two-factor authentication on and off, and checks its codes (docs/use/sign-in.md).</summary>
 public sealed class SecondFactors(
     BoardDatabase database,
     ChangeFeed feed,

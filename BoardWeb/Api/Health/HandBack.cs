@@ -6,7 +6,7 @@ namespace Connect.BoardWeb.Api.Health;
 
 /// <summary>
 /// Gives a request back to HAProxy when this node cannot answer it: the connection is closed without a response, and HAProxy sends the
-/// request to another node. HAProxy marks the requests that it can repeat (docs/load-balancing.md).
+/// request to another node. HAProxy marks the requests that it can repeat (docs/operate/load-balancing.md).
 /// </summary>
 public sealed class HandBack(RequestDelegate next, Readiness readiness, DatabaseProbe database, DaemonProbe daemon, PauseWatch pauses)
 {

@@ -18,7 +18,7 @@ namespace Connect.BoardWeb.Api.Health;
 
 /// <summary>
 /// About once a second: reads what every page needs, proves that a post could be written, and writes this node's heartbeat
-/// (docs/heartbeats.md). It has a database connection of its own, so it never waits for readers or writers.
+/// (docs/internals/heartbeats.md). It has a database connection of its own, so it never waits for readers or writers.
 /// </summary>
 public sealed class Heartbeats(
     BoardDatabase database,

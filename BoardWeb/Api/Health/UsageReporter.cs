@@ -7,7 +7,7 @@ using Connect.Node.Pools;
 
 namespace Connect.BoardWeb.Api.Health;
 
-/// <summary>Tells the daemon how much this board works, and learns from it where the cache nodes are (docs/pools.md).</summary>
+/// <summary>Tells the daemon how much this board works, and learns from it where the cache nodes are (docs/operate/pools.md).</summary>
 public sealed class UsageReporter(TrafficMeter meter, FileCache cache, ConsoleClient daemon, TimeProvider time) : IJobSource
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1),

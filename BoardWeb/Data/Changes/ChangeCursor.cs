@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Data.Changes;
 /// <summary>
 /// A position in the rows of some tables. An origin commits its ids in order, so one watermark for each origin tells what is new. But a
 /// row with an id ahead of the clock would hide all rows until then. So a watermark stays behind the present of its origin (<see
-/// cref="OriginClocks"/>), and the few rows above it are remembered one by one (docs/change-feed.md). One call at a time.
+/// cref="OriginClocks"/>), and the few rows above it are remembered one by one (docs/internals/change-feed.md). One call at a time.
 /// </summary>
 /// <param name="start">A stored <see cref="Settled"/>.</param>
 public sealed class ChangeCursor(

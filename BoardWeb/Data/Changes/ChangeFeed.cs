@@ -15,7 +15,7 @@ public sealed record PageLag(TimeSpan Value)
 
 /// <summary>
 /// Finds the new rows of all followed tables, hands them to the projections, and counts them in <see cref="Versions"/> for the caches
-/// (docs/change-feed.md). One step runs at a time, and callers share it. Methods that wait for a step throw <see
+/// (docs/internals/change-feed.md). One step runs at a time, and callers share it. Methods that wait for a step throw <see
 /// cref="DatabaseUnavailableException"/> if the server does not answer in time. Thread-safe.
 /// </summary>
 public sealed class ChangeFeed : IDisposable

@@ -7,7 +7,7 @@ using Dapper;
 
 namespace Connect.BoardWeb.Data.Rows;
 
-/// <summary>Replaces <see cref="IgnoredRows"/>, so that an upgrade adds no readers or rights (docs/old-releases.md). It runs before
+/// <summary>Replaces <see cref="IgnoredRows"/>, so that an upgrade adds no readers or rights (docs/operate/old-releases.md). It runs before
 /// the board answers, and then until all members have been upgraded.</summary>
 public sealed partial class RightsKeeper(
     BoardDatabase database,

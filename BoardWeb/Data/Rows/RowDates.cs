@@ -8,8 +8,8 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Data.Rows;
 
 /// <summary>
-/// When the rows were written whose ids are ahead of the clock (docs/ids.md). Ids decide which row wins. Dates stand for them wherever
-/// an id means a time: in lists, for read marks, and for what expires. A date is an id too. Thread-safe.
+/// When the rows were written whose ids are ahead of the clock (docs/internals/ids.md). Ids decide which row wins. Dates stand for them
+/// wherever an id means a time: in lists, for read marks, and for what expires. A date is an id too. Thread-safe.
 /// </summary>
 public sealed class RowDates(BoardDatabase database, Versions versions, Uuid7 ids, TimeProvider time) : IProjection
 {

@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Data.Writes;
 /// <param name="Which">An SQL condition.</param>
 internal sealed record PriorRows(Table Table, string Which);
 
-/// <summary>Finds the id that a write must follow, so that it outranks what its author has seen (docs/ids.md).</summary>
+/// <summary>Finds the id that a write must follow, so that it outranks what its author has seen (docs/internals/ids.md).</summary>
 internal static class WriteOrder
 {
     /// <summary>Of the rows of one origin and table that are far ahead, the change feed watches only so many of the highest.</summary>

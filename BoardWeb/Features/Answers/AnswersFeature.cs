@@ -7,7 +7,7 @@ using Connect.BoardWeb.Reading.Live;
 
 namespace Connect.BoardWeb.Features.Answers;
 
-/// <summary>The accepted answer of a topic (docs/answers.md).</summary>
+/// <summary>The accepted answer of a topic (docs/use/answers.md).</summary>
 internal sealed class AnswersFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

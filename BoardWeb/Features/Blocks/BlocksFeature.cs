@@ -4,7 +4,7 @@ using Connect.BoardWeb.Pages.Frame;
 
 namespace Connect.BoardWeb.Features.Blocks;
 
-/// <summary>Blocking other people (docs/attention.md).</summary>
+/// <summary>Blocking other people (docs/use/attention.md).</summary>
 internal sealed class BlocksFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

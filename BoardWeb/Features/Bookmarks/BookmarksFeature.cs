@@ -3,7 +3,7 @@ using Connect.BoardWeb.Pages;
 
 namespace Connect.BoardWeb.Features.Bookmarks;
 
-/// <summary>Private bookmarks on posts (docs/bookmarks.md).</summary>
+/// <summary>Private bookmarks on posts (docs/use/bookmarks.md).</summary>
 internal sealed class BookmarksFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

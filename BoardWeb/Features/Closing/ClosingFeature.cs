@@ -4,7 +4,7 @@ using Connect.BoardWeb.Pages;
 
 namespace Connect.BoardWeb.Features.Closing;
 
-/// <summary>Closing an account (docs/accounts.md).</summary>
+/// <summary>Closing an account (docs/use/accounts.md).</summary>
 internal sealed class ClosingFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

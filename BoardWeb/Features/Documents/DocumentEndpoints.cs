@@ -22,8 +22,8 @@ public sealed record DocumentItem(string Key, Guid Revision, DateTimeOffset At, 
     public static DocumentItem Of(Document d) => new(d.Key, d.Revision, d.At, d.Author, d.Body);
 }
 
-/// <summary>The calls of the data service (docs/data-service.md). They accept tokens of accounts, tokens of the collection, and, for public
-/// collections, no token.</summary>
+/// <summary>The calls of the data service (docs/reference/data-service.md). They accept tokens of accounts, tokens of the collection, and,
+/// for public collections, no token.</summary>
 internal static class DocumentEndpoints
 {
     /// <summary>A group for routes below a collection. Reading needs one of its readers, and everything else one of its writers.</summary>

@@ -23,8 +23,8 @@ public sealed record DocumentChange(string Collection, string Key, Guid Author, 
     internal Func<Guid, Guid?, NewRow[]> Record { get; init; } = (_, _) => [];
 }
 
-/// <summary>Stores JSON documents on the ring (docs/data-service.md). Each change is a row, and the latest row of a key counts. A change
-/// returns when all nodes that are alive have it. Callers check permissions and keys. All methods throw
+/// <summary>Stores JSON documents on the ring (docs/reference/data-service.md). Each change is a row, and the latest row of a key counts. A
+/// change returns when all nodes that are alive have it. Callers check permissions and keys. All methods throw
 /// <see cref="DatabaseUnavailableException"/> if the server does not answer in time.</summary>
 public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, SkippedRows skipped)
 {

@@ -3,7 +3,7 @@ using Connect.BoardWeb.Publishing.Files;
 
 namespace Connect.BoardWeb.Features.Documents;
 
-/// <summary>The data service (docs/data-service.md).</summary>
+/// <summary>The data service (docs/reference/data-service.md).</summary>
 internal sealed class DocumentsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

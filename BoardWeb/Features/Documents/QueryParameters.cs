@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Connect.BoardWeb.Features.Documents;
 
-/// <summary>Reads the conditions in the address of a query (docs/data-service.md).</summary>
+/// <summary>Reads the conditions in the address of a query (docs/reference/data-service.md).</summary>
 internal static partial class QueryParameters
 {
     /// <summary>Each condition is checked in each document that a call searches. Search forms have fewer fields.</summary>

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Drafts;
 
-/// <summary>Keeps what people write until it is posted (docs/drafts.md).</summary>
+/// <summary>Keeps what people write until it is posted (docs/use/drafts.md).</summary>
 internal sealed class DraftsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

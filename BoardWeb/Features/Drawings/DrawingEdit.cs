@@ -5,7 +5,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
-/// <summary>The values of <see cref="DrawingEdit.Op"/>. docs/drawings.md lists the fields of each.</summary>
+/// <summary>The values of <see cref="DrawingEdit.Op"/>. docs/use/drawings.md lists the fields of each.</summary>
 public static class EditOp
 {
     /// <summary>They add a shape to a whiteboard.</summary>

@@ -37,8 +37,8 @@ public sealed record PixelItem(Guid Id, int X, int Y, int Color, Guid AuthorId, 
 /// <param name="WaitMilliseconds">The time until the caller can place a pixel.</param>
 public sealed record PixelAnswer(PixelItem? Pixel, int WaitMilliseconds);
 
-/// <summary>The calls for whiteboards and canvases (docs/drawings.md). Programs and the board's own pages use the same ones, with different
-/// addresses and authentication.</summary>
+/// <summary>The calls for whiteboards and canvases (docs/use/drawings.md). Programs and the board's own pages use the same ones, with
+/// different addresses and authentication.</summary>
 internal static class DrawingEndpoints
 {
     /// <summary>The header with the position of a snapshot or picture.</summary>

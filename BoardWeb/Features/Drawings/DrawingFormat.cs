@@ -6,7 +6,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
-/// <summary>What people draw on in a topic (docs/drawings.md). A whiteboard uses only <paramref name="Kind"/>.</summary>
+/// <summary>What people draw on in a topic (docs/use/drawings.md). A whiteboard uses only <paramref name="Kind"/>.</summary>
 /// <param name="Kind"><c>whiteboard</c> or <c>canvas</c>.</param>
 /// <param name="Width">In pixels: 8 to 1,024.</param>
 /// <param name="Height">In pixels: 8 to 1,024.</param>

@@ -7,7 +7,7 @@ using Connect.BoardWeb.Publishing.Files;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
-/// <summary>Whiteboards and pixel canvases (docs/drawings.md).</summary>
+/// <summary>Whiteboards and pixel canvases (docs/use/drawings.md).</summary>
 internal sealed class DrawingsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

@@ -1,4 +1,4 @@
-// A canvas on which everybody places pixels (docs/drawings.md).
+// A canvas on which everybody places pixels (docs/use/drawings.md).
 
 const {
   root, data, draws, colors, part, button, chosenColor, fill, timeText, showFault, showNote, onClick, enable,

@@ -1,4 +1,5 @@
-// What whiteboards and canvases share: the view with zoom and pan, the pointer, the history slider, and the connection (docs/drawings.md).
+// What whiteboards and canvases share: the view with zoom and pan, the pointer, the history slider, and the connection
+// (docs/use/drawings.md).
 
 const { openStream, request = fetch } = await import(document.querySelector('script[src^="/js/board.js"]').src);
 

@@ -1,4 +1,4 @@
-// A whiteboard (docs/drawings.md): connects its view, buttons and keys with the modules whiteboard-*.js.
+// A whiteboard (docs/use/drawings.md): connects its view, buttons and keys with the modules whiteboard-*.js.
 
 // The addresses in the page contain the version.
 const load = (/** @type {string} */ name) =>

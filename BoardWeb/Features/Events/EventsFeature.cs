@@ -11,7 +11,7 @@ using Connect.BoardWeb.Reading.Notifications;
 
 namespace Connect.BoardWeb.Features.Events;
 
-/// <summary>Topics with a time and a place (docs/events.md).</summary>
+/// <summary>Topics with a time and a place (docs/use/events.md).</summary>
 internal sealed class EventsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

@@ -8,7 +8,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Galleries;
 
-/// <summary>Channels of pictures (docs/gallery.md).</summary>
+/// <summary>Channels of pictures (docs/use/gallery.md).</summary>
 internal sealed class GalleriesFeature : Feature
 {
     public const string Kind = "gallery";

@@ -10,7 +10,7 @@ using Connect.BoardWeb.Web;
 
 namespace Connect.BoardWeb.Features.Galleries;
 
-/// <summary>The images of galleries for browsers, and the three calls for existing gallery clients (docs/gallery.md).</summary>
+/// <summary>The images of galleries for browsers, and the three calls for existing gallery clients (docs/use/gallery.md).</summary>
 internal static class GalleryEndpoints
 {
     /// <summary>The gallery of calls that name none. The first upload creates it.</summary>

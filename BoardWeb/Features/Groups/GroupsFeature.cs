@@ -11,7 +11,7 @@ using Connect.BoardWeb.Reading.Search;
 
 namespace Connect.BoardWeb.Features.Groups;
 
-/// <summary>The pages and calls that show and change groups (docs/groups.md). The core decides what their members can read.</summary>
+/// <summary>The pages and calls that show and change groups (docs/use/groups.md). The core decides what their members can read.</summary>
 internal sealed class GroupsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

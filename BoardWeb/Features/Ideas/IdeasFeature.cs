@@ -11,7 +11,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Ideas;
 
-/// <summary>Channels for ideas and for support, and templates for new topics (docs/ideas.md).</summary>
+/// <summary>Channels for ideas and for support, and templates for new topics (docs/use/ideas.md).</summary>
 internal sealed class IdeasFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

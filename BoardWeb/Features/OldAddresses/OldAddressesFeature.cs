@@ -5,7 +5,7 @@ using Connect.BoardWeb.Integrations.Archive;
 namespace Connect.BoardWeb.Features.OldAddresses;
 
 /// <summary>The addresses of a forum that has moved here lead to what they showed, and newer dumps of it change what was imported
-/// (docs/moving-day.md).</summary>
+/// (docs/use/moving-day.md).</summary>
 internal sealed class OldAddressesFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

@@ -7,7 +7,7 @@ using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Polls;
 
-/// <summary>Polls in posts (docs/polls.md).</summary>
+/// <summary>Polls in posts (docs/use/polls.md).</summary>
 internal sealed class PollsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

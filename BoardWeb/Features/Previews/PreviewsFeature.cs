@@ -5,7 +5,7 @@ using Connect.BoardWeb.Pages;
 
 namespace Connect.BoardWeb.Features.Previews;
 
-/// <summary>Cards for links to other sites (docs/posts.md).</summary>
+/// <summary>Cards for links to other sites (docs/use/posts.md).</summary>
 internal sealed class PreviewsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

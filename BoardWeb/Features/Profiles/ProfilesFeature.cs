@@ -9,7 +9,7 @@ using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Profiles;
 
-/// <summary>Changing one's name, and the short text of a profile (docs/accounts.md).</summary>
+/// <summary>Changing one's name, and the short text of a profile (docs/use/accounts.md).</summary>
 internal sealed class ProfilesFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

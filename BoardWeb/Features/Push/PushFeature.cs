@@ -3,7 +3,7 @@ using Connect.BoardWeb.Pages.Frame;
 
 namespace Connect.BoardWeb.Features.Push;
 
-/// <summary>Web push for the installed app (docs/push.md).</summary>
+/// <summary>Web push for the installed app (docs/use/push.md).</summary>
 internal sealed class PushFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

@@ -6,7 +6,7 @@ using Connect.BoardWeb.Publishing.Gate;
 
 namespace Connect.BoardWeb.Features.Removals;
 
-/// <summary>Banning somebody and removing all that they wrote (docs/moderation.md). The readers of the core apply the <see
+/// <summary>Banning somebody and removing all that they wrote (docs/use/moderation.md). The readers of the core apply the <see
 /// cref="Removal"/>.</summary>
 internal sealed class RemovalsFeature : Feature
 {

@@ -6,7 +6,7 @@ using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
-/// <summary>Undoes all that one person has decided since a time (docs/moderation.md). It has the rules for the decisions of the core.
+/// <summary>Undoes all that one person has decided since a time (docs/use/moderation.md). It has the rules for the decisions of the core.
 /// Other features register their own <see cref="IUndoRule"/>.</summary>
 internal sealed class RewindFeature : Feature
 {

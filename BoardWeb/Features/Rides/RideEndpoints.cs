@@ -58,7 +58,7 @@ public sealed record RideItem(
 /// <param name="Body">The text, in Markdown.</param>
 public sealed record RideMessageBody(string? Body);
 
-/// <summary>The calls for rides (docs/rides.md).</summary>
+/// <summary>The calls for rides (docs/use/rides.md).</summary>
 internal static class RideEndpoints
 {
     public static void MapRides(this RouteGroupBuilder api)

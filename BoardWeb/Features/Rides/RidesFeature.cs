@@ -7,7 +7,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rides;
 
-/// <summary>Channels of shared rides (docs/rides.md).</summary>
+/// <summary>Channels of shared rides (docs/use/rides.md).</summary>
 internal sealed class RidesFeature : Feature
 {
     public const string Kind = "rides";

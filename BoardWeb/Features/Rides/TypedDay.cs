@@ -5,7 +5,7 @@ using Connect.BoardWeb.Reading.Search;
 
 namespace Connect.BoardWeb.Features.Rides;
 
-/// <summary>Reads a day as people type it in English or German (docs/rides.md). The result does not depend on the reader's
+/// <summary>Reads a day as people type it in English or German (docs/use/rides.md). The result does not depend on the reader's
 /// language. A text that can mean two days is refused.</summary>
 internal static partial class TypedDay
 {

@@ -2,7 +2,7 @@ using Connect.BoardWeb.Pages;
 
 namespace Connect.BoardWeb.Features.Robots;
 
-/// <summary>The rules for crawlers (docs/search-engines.md).</summary>
+/// <summary>The rules for crawlers (docs/use/search-engines.md).</summary>
 internal sealed class RobotsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

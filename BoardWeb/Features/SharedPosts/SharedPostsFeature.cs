@@ -10,7 +10,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.SharedPosts;
 
-/// <summary>Posts that all writers of their channel can edit (docs/shared-posts.md).</summary>
+/// <summary>Posts that all writers of their channel can edit (docs/use/shared-posts.md).</summary>
 internal sealed class SharedPostsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

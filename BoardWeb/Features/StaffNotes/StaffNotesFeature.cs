@@ -2,8 +2,8 @@ using Connect.BoardWeb.Pages;
 
 namespace Connect.BoardWeb.Features.StaffNotes;
 
-/// <summary>Notes for staff inside a topic (docs/moderation.md). A note is a post that <see cref="Forum.Access.AccessRule"/> gives only to
-/// moderators, so this folder reads nothing.</summary>
+/// <summary>Notes for staff inside a topic (docs/use/moderation.md). A note is a post that <see cref="Forum.Access.AccessRule"/> gives only
+/// to moderators, so this folder reads nothing.</summary>
 internal sealed class StaffNotesFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

@@ -11,7 +11,7 @@ using Connect.BoardWeb.Reading.Search;
 
 namespace Connect.BoardWeb.Features.Tags;
 
-/// <summary>Tags on topics (docs/tags.md).</summary>
+/// <summary>Tags on topics (docs/use/tags.md).</summary>
 internal sealed class TagsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

@@ -5,7 +5,8 @@ using Connect.BoardWeb.Pages.Forum;
 
 namespace Connect.BoardWeb.Features.Tasks;
 
-/// <summary>Ticks the tasks in a post with one click, and shows who did it (docs/shared-posts.md). It stores nothing but edits.</summary>
+/// <summary>Ticks the tasks in a post with one click, and shows who did it (docs/use/shared-posts.md). It stores nothing but
+/// edits.</summary>
 internal sealed class TasksFeature : Feature
 {
     private const string Form = "/Features/Tasks/_TickForm.cshtml";

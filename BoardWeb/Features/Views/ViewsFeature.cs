@@ -5,7 +5,7 @@ using Connect.BoardWeb.Pages;
 
 namespace Connect.BoardWeb.Features.Views;
 
-/// <summary>How often topics are opened, and the lists of top topics (docs/views.md).</summary>
+/// <summary>How often topics are opened, and the lists of top topics (docs/use/views.md).</summary>
 internal sealed class ViewsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

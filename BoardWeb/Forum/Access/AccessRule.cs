@@ -14,8 +14,8 @@ public enum Visibility
     Shown,
 }
 
-/// <summary>The only rule for who sees what (docs/private-places.md). It has no I/O. <see cref="TopicSql"/> and <see cref="PostSql"/> are
-/// its SQL form. A post needs both parts: its topic must be shown.</summary>
+/// <summary>The only rule for who sees what (docs/use/private-places.md). It has no I/O. <see cref="TopicSql"/> and <see cref="PostSql"/>
+/// are its SQL form. A post needs both parts: its topic must be shown.</summary>
 public static class AccessRule
 {
     /// <param name="channel">The readers of the topic's channel.</param>

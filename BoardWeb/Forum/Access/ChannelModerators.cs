@@ -6,8 +6,8 @@ using Connect.BoardWeb.Forum.Topics;
 
 namespace Connect.BoardWeb.Forum.Access;
 
-/// <summary>Decides which channels a user moderates (docs/moderation.md), for each request and for each event of a stream. The result is
-/// <see cref="Viewer.Channels"/>. No cookie contains it.</summary>
+/// <summary>Decides which channels a user moderates (docs/use/moderation.md), for each request and for each event of a stream. The result
+/// is <see cref="Viewer.Channels"/>. No cookie contains it.</summary>
 public sealed class ChannelModerators(TopicDirectory directory, ChangeFeed feed) : IChannelModerators
 {
     public static void Add(IServiceCollection services) => services.AddSingleton<IChannelModerators, ChannelModerators>();

@@ -13,7 +13,7 @@ public sealed record ChannelRight(Audience Audience, IReadOnlySet<Guid> Named)
     public ChannelAudience With(GroupTable? groups) => Audience == Audience.People ? new(Audience, [Named], groups) : new(Audience);
 }
 
-/// <summary>What the decisions on one channel say about its readers and writers (docs/groups.md).</summary>
+/// <summary>What the decisions on one channel say about its readers and writers (docs/use/groups.md).</summary>
 /// <param name="Read">Without regard to its parent. For a deleted channel, what applies after its restoration.</param>
 /// <param name="Start">Who of its readers can start topics.</param>
 /// <param name="Reply">Who of its readers can reply.</param>

@@ -12,7 +12,7 @@ public enum Joining
     Open,
 }
 
-/// <summary>A group of people (docs/groups.md). In its audiences, <see cref="Audience.People"/> stands for its own members.</summary>
+/// <summary>A group of people (docs/use/groups.md). In its audiences, <see cref="Audience.People"/> stands for its own members.</summary>
 /// <param name="Name">It has a suffix if another group got the same name earlier.</param>
 /// <param name="Visibility">Who can see that it exists.</param>
 /// <param name="MemberList">Who of them can see its members.</param>

@@ -11,7 +11,7 @@ using Dapper;
 
 namespace Connect.BoardWeb.Forum.Access;
 
-/// <summary>The only check whether a change shows existing content to people who have not seen it (docs/private-places.md). Its methods
+/// <summary>The only check whether a change shows existing content to people who have not seen it (docs/use/private-places.md). Its methods
 /// return the question that the user must confirm, or null. Pages show it with a button, and the API answers 422. An actor without
 /// <see cref="Right.AddReaders"/> gets 403 instead, which no confirmation ends. The writer asks it about all rows.</summary>
 /// <remarks>A new case gets no method of its own. It asks <see cref="OfReturningAsync"/>, or always with <see cref="OfRights"/>.</remarks>

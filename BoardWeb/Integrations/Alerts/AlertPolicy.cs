@@ -3,8 +3,8 @@ using Connect.Node.Ring;
 namespace Connect.BoardWeb.Integrations.Alerts;
 
 /// <summary>
-/// Decides from the reports of <c>status</c> when this node sends an alert (docs/alerts.md). One node reports new problems. The node that
-/// has reported a problem also reports its end, so nodes share no state. Pure.
+/// Decides from the reports of <c>status</c> when this node sends an alert (docs/operate/alerts.md). One node reports new problems. The
+/// node that has reported a problem also reports its end, so nodes share no state. Pure.
 /// </summary>
 /// <param name="node">The name of this node.</param>
 /// <param name="delay">How long a problem must last. It is also the shortest time between two alerts.</param>

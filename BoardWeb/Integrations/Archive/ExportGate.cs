@@ -8,7 +8,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Archive;
 
-/// <summary>Leaves out the rows about posts and groups that an export must not contain (docs/archive.md). An account's name on a row
+/// <summary>Leaves out the rows about posts and groups that an export must not contain (docs/use/archive.md). An account's name on a row
 /// does not prove that it wrote the words: moves copy them, and edits repeat them.</summary>
 public sealed class ExportGate(BoardDatabase database, PostReader posts, DecisionReader decisions, GroupDirectory groups)
 {

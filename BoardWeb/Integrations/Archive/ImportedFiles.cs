@@ -33,7 +33,7 @@ public sealed class ImportedFiles(ChangeFeed feed, ContentStores stores) : IImpo
                 yield return new(
                     file,
                     $"{file["name"]} has more than {max >> 20} MiB, which is the limit of the database. "
-                        + "Store files in a bucket (docs/files.md), then repeat the import."
+                        + "Store files in a bucket (docs/use/files.md), then repeat the import."
                 );
             else
                 named.UnionWith(contents.Select(content => content.Id));
@@ -71,7 +71,7 @@ public sealed class ImportedParts(ChangeFeed feed) : IImportRule
                 yield return new(
                     row,
                     $"Parts go into the database, which takes files of at most {FileRules.MaxDatabaseBytes >> 20} MiB. "
-                        + "Store files in a bucket (docs/files.md), and use 'connect import'."
+                        + "Store files in a bucket (docs/use/files.md), and use 'connect import'."
                 );
         }
     }

@@ -5,7 +5,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Callbacks;
 
-/// <summary>A way to tell people about notifications while they are away, registered as a service (docs/mail.md).</summary>
+/// <summary>A way to tell people about notifications while they are away, registered as a service (docs/use/mail.md).</summary>
 public interface ICallbackRoute
 {
     /// <summary>A table whose <see cref="Table.Owner"/> column has every account that can have a target.</summary>

@@ -6,7 +6,7 @@ using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Moderation.Holds;
 
-/// <summary>Decides whether a grant was made with a right that had ended (docs/revoked-rights.md). Pure.</summary>
+/// <summary>Decides whether a grant was made with a right that had ended (docs/operate/revoked-rights.md). Pure.</summary>
 public static class HoldRule
 {
     /// <summary>True if the revocation ends the right behind the grant, and had not seen the grant. A later row can have given the right

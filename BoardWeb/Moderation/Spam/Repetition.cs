@@ -29,7 +29,7 @@ public sealed record Sample(Guid Post, Guid Topic, Guid Author, int Network, Tex
     public bool IsTrusted => Trust is Trust.Member or Trust.Approved;
 }
 
-/// <summary>Compares the text of a newcomer with recent posts (docs/spam.md). It has no I/O.</summary>
+/// <summary>Compares the text of a newcomer with recent posts (docs/use/spam.md). It has no I/O.</summary>
 public sealed class Repetition
 {
     /// <summary>More authors from one address are no class.</summary>

@@ -7,7 +7,7 @@ using Connect.BoardWeb.Reading.Activity;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
-/// <summary>The services of the overview, the list of members and the panel about a person (docs/administration.md).</summary>
+/// <summary>The services of the overview, the list of members and the panel about a person (docs/use/administration.md).</summary>
 internal static class MemberServices
 {
     public static void AddMembers(this IServiceCollection services)

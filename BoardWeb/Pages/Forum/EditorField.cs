@@ -1,6 +1,6 @@
 namespace Connect.BoardWeb.Pages.Forum;
 
-/// <summary>A field for Markdown that scripts turn into the editor (docs/writing.md): <c>Pages/Shared/_Editor.cshtml</c>.</summary>
+/// <summary>A field for Markdown that scripts turn into the editor (docs/use/writing.md): <c>Pages/Shared/_Editor.cshtml</c>.</summary>
 /// <param name="Id">The id of the field, unique on the page.</param>
 /// <param name="Rows">The height of the field in lines.</param>
 /// <param name="Body">The text in the field.</param>

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
-/// <summary>The base class of pages on which people write. What they write is kept until it is posted (docs/drafts.md).</summary>
+/// <summary>The base class of pages on which people write. What they write is kept until it is posted (docs/use/drafts.md).</summary>
 public abstract class WritingPage : BoardPage
 {
     /// <summary>

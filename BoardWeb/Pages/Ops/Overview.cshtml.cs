@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Pages.Ops;
 
 /// <summary>
-/// The console's page for the whole ring, and its page for one node (docs/console.md). The script of an open page asks the two named
-/// handlers for new parts.
+/// The console's page for the whole ring, and its page for one node (docs/operate/console.md). The script of an open page asks the two
+/// named handlers for new parts.
 /// </summary>
 [Needs(nameof(Right.Operate))]
 public sealed class OverviewModel(ConsoleClient daemon, NodeSettings settings, TimeProvider time) : BoardPage

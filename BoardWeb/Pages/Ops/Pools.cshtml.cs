@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Ops;
 
-/// <summary>The console's page for the pools of cache nodes and board nodes (docs/pools.md). The script of an open page asks the same two
-/// handlers as on the first page.</summary>
+/// <summary>The console's page for the pools of cache nodes and board nodes (docs/operate/pools.md). The script of an open page asks the
+/// same two handlers as on the first page.</summary>
 [Needs(nameof(Right.Operate))]
 public sealed class PoolsModel(ConsoleClient daemon) : BoardPage
 {

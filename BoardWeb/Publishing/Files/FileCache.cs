@@ -8,7 +8,7 @@ using StackExchange.Redis;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
-/// <summary>The contents of files on the cache nodes (docs/pools.md#the-cache). Only a repair can change a content. No
+/// <summary>The contents of files on the cache nodes (docs/operate/pools.md#the-cache). Only a repair can change a content. No
 /// method fails: a node that is dead or slow causes misses. Thread-safe.</summary>
 public sealed class FileCache(ChangeFeed feed, IClusterKeys keys, BoardMetrics metrics, TimeProvider time) : IDisposable
 {

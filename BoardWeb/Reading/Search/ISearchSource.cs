@@ -28,7 +28,7 @@ public sealed record FoundItem(
 /// <param name="Complete">False while this node is still reading the items, so that some can be missing.</param>
 public sealed record FoundItems(string Kind, string Title, IReadOnlyList<FoundItem> Items, Guid? Next, bool Complete);
 
-/// <summary>Items besides posts that the search finds. A feature registers it as a service (docs/search.md).</summary>
+/// <summary>Items besides posts that the search finds. A feature registers it as a service (docs/use/search.md).</summary>
 public interface ISearchSource
 {
     /// <summary>The value of the parameter <c>kind</c>: a plural in lower case.</summary>

@@ -4,7 +4,7 @@ using Connect.BoardWeb.Data.Rows;
 
 namespace Connect.BoardWeb.Reading.Search;
 
-/// <summary>Searches with the best topics first, and one post for each (docs/search.md). The score of a topic depends only on its own
+/// <summary>Searches with the best topics first, and one post for each (docs/use/search.md). The score of a topic depends only on its own
 /// title and visible matches. The statistics of FTS5 are not used, because they cover hidden posts too.</summary>
 public sealed class RankedSearch(BoardSearch search, TopicTitles titles, RowDates dates)
 {

@@ -5,8 +5,8 @@ using Connect.BoardWeb.Data.Writes;
 namespace Connect.BoardWeb.Web.Overload;
 
 /// <summary>
-/// Decides who is served while the node cannot serve everybody (docs/overload.md). Otherwise all requests would be in the queue of the
-/// thread pool, and each step of a health check, a commit or a member's page would wait behind them.
+/// Decides who is served while the node cannot serve everybody (docs/operate/overload.md). Otherwise all requests would be in the queue of
+/// the thread pool, and each step of a health check, a commit or a member's page would wait behind them.
 /// <para>Members, and answers from memory, wait only while the thread pool has a backlog. Their turn ends when that has begun, so slow
 /// clients and live streams hold nothing. All other work has a turn while it runs.</para>
 /// </summary>

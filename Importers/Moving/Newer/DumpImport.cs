@@ -7,7 +7,7 @@ using Connect.Node.Moving;
 
 namespace Connect.Importers.Moving.Newer;
 
-/// <summary>Sends a dump to a board: all of it the first time, and later what has changed (docs/moving-day.md). The board has all that
+/// <summary>Sends a dump to a board: all of it the first time, and later what has changed (docs/use/moving-day.md). The board has all that
 /// the next run needs, so the command can end at any point.</summary>
 internal sealed class DumpImport
 {

@@ -1,5 +1,5 @@
 -- Each board updates the row of its own node about once a second. An old row shows that data of this node does not arrive
--- (docs/heartbeats.md).
+-- (docs/internals/heartbeats.md).
 -- The table is not part of the board's content: checksum, repair and seeding leave it out.
 
 CREATE TABLE IF NOT EXISTS heartbeat (

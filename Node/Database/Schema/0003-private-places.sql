@@ -1,4 +1,4 @@
--- Private conversations, and the places in which files are used (docs/private-places.md).
+-- Private conversations, and the places in which files are used (docs/use/private-places.md).
 -- New values of decision.property: audience (of a channel), topic-audience.
 -- Nothing can be private before all members have run this step, because older versions show everything to everybody.
 

@@ -1,5 +1,5 @@
--- Texts that people are still writing (docs/drafts.md). Each node changes only its own rows. Of the rows for one account and place, the one
--- with the greatest saved_at counts. A row without title and body means that the text was posted or discarded.
+-- Texts that people are still writing (docs/use/drafts.md). Each node changes only its own rows. Of the rows for one account and place, the
+-- one with the greatest saved_at counts. A row without title and body means that the text was posted or discarded.
 -- The table is not part of the board's content: checksum and repair leave it out.
 
 CREATE TABLE IF NOT EXISTS draft (

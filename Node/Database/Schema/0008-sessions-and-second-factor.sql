@@ -1,4 +1,4 @@
--- The list of sessions, and codes from an authenticator app as a second factor (docs/sign-in.md).
+-- The list of sessions, and codes from an authenticator app as a second factor (docs/use/sign-in.md).
 
 CREATE TABLE IF NOT EXISTS begun_session (      -- only for the list: a session is valid without this row
   id BINARY(16) NOT NULL PRIMARY KEY,

@@ -1,4 +1,4 @@
--- Whiteboards and pixel canvases (docs/drawings.md).
+-- Whiteboards and pixel canvases (docs/use/drawings.md).
 -- New values of decision.property: drawing (the format of a topic's drawing), drawing-edit (for the moderation log).
 
 CREATE TABLE IF NOT EXISTS drawing_edit (       -- a drawing is the result of its edits in the order of their ids

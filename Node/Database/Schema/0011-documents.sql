@@ -1,4 +1,4 @@
--- The data service, galleries and rides (docs/data-service.md).
+-- The data service, galleries and rides (docs/reference/data-service.md).
 -- New value of decision.property: kind (of a channel). New values of mention.kind: seat-lost, ride-off.
 
 CREATE TABLE IF NOT EXISTS document (           -- a revision; of each collection and key the latest counts

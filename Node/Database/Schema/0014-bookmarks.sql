@@ -1,4 +1,4 @@
--- Bookmarks (docs/bookmarks.md).
+-- Bookmarks (docs/use/bookmarks.md).
 
 CREATE TABLE IF NOT EXISTS bookmark (           -- of each person and post the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,

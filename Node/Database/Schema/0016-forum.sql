@@ -1,6 +1,6 @@
 -- Groups, rights in channels, subchannels, tags, polls and accepted answers.
 
-CREATE TABLE IF NOT EXISTS topic_tag (          -- docs/tags.md; of each topic, tag and after_id the latest counts
+CREATE TABLE IF NOT EXISTS topic_tag (          -- docs/use/tags.md; of each topic, tag and after_id the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   topic_id BINARY(16) NOT NULL,
@@ -12,7 +12,7 @@ CREATE TABLE IF NOT EXISTS topic_tag (          -- docs/tags.md; of each topic, 
   KEY by_origin (node, id)                      -- for the change feed
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS accepted_answer (    -- docs/answers.md; of each topic the latest counts
+CREATE TABLE IF NOT EXISTS accepted_answer (    -- docs/use/answers.md; of each topic the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   post_id BINARY(16) NOT NULL,
@@ -38,7 +38,7 @@ CREATE TABLE IF NOT EXISTS group_member (       -- of each group and account the
   KEY by_origin (node, id)                      -- for the change feed
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
--- Polls (docs/polls.md).
+-- Polls (docs/use/polls.md).
 
 CREATE TABLE IF NOT EXISTS poll (               -- of each post and kind the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,

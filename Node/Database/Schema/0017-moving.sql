@@ -1,6 +1,6 @@
 -- What a forum brings along when it moves to this board.
 
--- Imported forums (docs/moving-day.md).
+-- Imported forums (docs/use/moving-day.md).
 CREATE TABLE IF NOT EXISTS old_forum (          -- a dump that was imported
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,

@@ -1,6 +1,6 @@
 -- Step 22: who really wrote a row, and grants that were made with a revoked right.
 
-CREATE TABLE IF NOT EXISTS idea_vote (          -- docs/ideas.md; of each topic and author the latest counts
+CREATE TABLE IF NOT EXISTS idea_vote (          -- docs/use/ideas.md; of each topic and author the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   topic_id BINARY(16) NOT NULL,
@@ -18,7 +18,7 @@ CREATE TABLE IF NOT EXISTS topic_template (     -- a decision on the channel nam
   body TEXT NOT NULL
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS edit_parent (        -- docs/shared-posts.md
+CREATE TABLE IF NOT EXISTS edit_parent (        -- docs/use/shared-posts.md
   id BINARY(16) NOT NULL PRIMARY KEY,           -- that of an edit
   node INT UNSIGNED NOT NULL,
   parent_id BINARY(16) NULL                     -- the latest edit that its node had; NULL for the original text
@@ -117,7 +117,7 @@ CREATE TABLE IF NOT EXISTS hook_option (        -- the url of a row in hook name
   tags VARCHAR(4000) NOT NULL                   -- their names at that time; empty for all topics
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS topic_view (         -- docs/views.md; all rows of a topic are added up
+CREATE TABLE IF NOT EXISTS topic_view (         -- docs/use/views.md; all rows of a topic are added up
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   topic_id BINARY(16) NOT NULL,

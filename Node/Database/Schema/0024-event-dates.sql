@@ -1,4 +1,4 @@
--- Step 24: events that repeat (docs/events.md). Its number also tells the members that all of them know the answer "cannot".
+-- Step 24: events that repeat (docs/use/events.md). Its number also tells the members that all of them know the answer "cannot".
 -- Days are like 2030-05-08, in the zone of the event.
 
 CREATE TABLE IF NOT EXISTS event_series (       -- each version of an event has the latest row of its post that precedes it

@@ -1,4 +1,4 @@
--- Step 27: notifications about one date of a series (docs/events.md).
+-- Step 27: notifications about one date of a series (docs/use/events.md).
 
 CREATE TABLE IF NOT EXISTS notice_date (        -- written with the row of mention, whose column "named" has the post
   id BINARY(16) NOT NULL PRIMARY KEY,

@@ -9,7 +9,7 @@ using Connect.Node.Ring;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>One drill (docs/nemesis.md): posts and faults, a total loss, and a restore.</summary>
+/// <summary>One drill (docs/internals/nemesis.md): posts and faults, a total loss, and a restore.</summary>
 /// <param name="limit">No post of this age may be lost, in seconds.</param>
 internal sealed class Drill(DrillRing ring, int number, ulong seed, int limit)
 {

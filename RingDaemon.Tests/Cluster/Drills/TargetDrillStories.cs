@@ -14,7 +14,8 @@ using Connect.RingDaemon.Tests.Backup;
 
 namespace Connect.RingDaemon.Tests.Cluster.Drills;
 
-/// <summary>Faults of the target and of the only node at random times, under posts and with pruning (docs/nemesis.md). It needs root.
+/// <summary>Faults of the target and of the only node at random times, under posts and with pruning (docs/internals/nemesis.md).
+/// It needs root.
 /// </summary>
 [Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class TargetDrillStories

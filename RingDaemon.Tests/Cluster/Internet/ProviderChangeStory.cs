@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>The move of docs/three-providers.md. The posts have no key, and their senders never repeat one.</summary>
+/// <summary>The move of docs/start/three-providers.md. The posts have no key, and their senders never repeat one.</summary>
 [Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class ProviderChangeStory(ITestOutputHelper output) : IAsyncDisposable
 {

@@ -3,7 +3,8 @@ using System.Globalization;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>What people notice when the machine that they use goes silent. The output has the figures of docs/load-balancing.md.</summary>
+/// <summary>What people notice when the machine that they use goes silent. The output has the figures of
+/// docs/operate/load-balancing.md.</summary>
 [Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class SilentMachineStories(ITestOutputHelper output) : IAsyncDisposable
 {

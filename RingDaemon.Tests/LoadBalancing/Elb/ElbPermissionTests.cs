@@ -8,10 +8,10 @@ public sealed class ElbPermissionTests
 {
     [Theory]
     [InlineData("config/aws/three-nodes.yaml", "RegisterTargets")]
-    [InlineData("docs/elastic-load-balancing.md", "RegisterTargets")]
-    [InlineData("docs/elastic-load-balancing.md", "RegisterInstancesWithLoadBalancer")]
-    [InlineData("docs/elastic-load-balancing.md", "DeregisterInstancesFromLoadBalancer")]
-    [InlineData("docs/elastic-load-balancing.md", "DescribeInstanceHealth")]
+    [InlineData("docs/operate/elastic-load-balancing.md", "RegisterTargets")]
+    [InlineData("docs/operate/elastic-load-balancing.md", "RegisterInstancesWithLoadBalancer")]
+    [InlineData("docs/operate/elastic-load-balancing.md", "DeregisterInstancesFromLoadBalancer")]
+    [InlineData("docs/operate/elastic-load-balancing.md", "DescribeInstanceHealth")]
     public void The_policies_and_the_advice_name_what_a_call_needs_of_EC2(string file, string action)
     {
         var text = File.ReadAllText(Path.Combine(Programs.Repository, file));

@@ -9,8 +9,9 @@ using Connect.RingDaemon.Replication.Tables;
 namespace Connect.RingDaemon.Checks.Tables;
 
 /// <summary>
-/// Compares the definitions of the board's tables on this node's server with those that its version expects (docs/changes-by-hand.md).
-/// If replication would damage rows, the node stops replicating and gets no traffic until its tables are repaired.
+/// Compares the definitions of the board's tables on this node's server with those that its version expects
+/// (docs/operate/changes-by-hand.md). If replication would damage rows, the node stops replicating and gets no traffic until its tables are
+/// repaired.
 /// </summary>
 public sealed class TableCheck(
     TableWatch tables,

@@ -6,7 +6,7 @@ using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Daemon;
 
-/// <summary>Runs the automatic backups of a node of any kind (docs/automatic-backups.md).</summary>
+/// <summary>Runs the automatic backups of a node of any kind (docs/operate/automatic-backups.md).</summary>
 public sealed class BackupSupervisor(
     NodeSettings settings,
     RingSettingsKeeper ring,

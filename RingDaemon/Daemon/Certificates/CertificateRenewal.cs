@@ -10,7 +10,7 @@ namespace Connect.RingDaemon.Daemon;
 /// <summary>The answer to <c>GET /v1/certificate/challenges/TOKEN</c>.</summary>
 public sealed record ChallengeAnswer(string Text);
 
-/// <summary>Gets the board's certificate when it is this node's turn, and gives it to the ring (docs/https.md).</summary>
+/// <summary>Gets the board's certificate when it is this node's turn, and gives it to the ring (docs/start/https.md).</summary>
 public sealed class CertificateRenewal(
     NodeSettings settings,
     RingSettingsKeeper keeper,

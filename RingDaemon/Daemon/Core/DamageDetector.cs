@@ -6,7 +6,7 @@ namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>
 /// Finds out whether the own server needs a resync, and decides when it starts and with which donor. The reasons are listed in
-/// docs/resync.md. Pure: <see cref="AgentCore"/> reports what was found and carries out the decisions.
+/// docs/internals/resync.md. Pure: <see cref="AgentCore"/> reports what was found and carries out the decisions.
 /// </summary>
 public sealed class DamageDetector(string me)
 {

@@ -33,7 +33,7 @@ public sealed record Witness(bool Serves, GtidSet Executed, GtidSet Unwatched, b
     public static Witness WithoutHistory(GtidSet none) => new(Serves: false, none, none, IsCurrent: false, []);
 }
 
-/// <summary>Decides whether a repair may copy a row (docs/deleted-rows.md). Pure.</summary>
+/// <summary>Decides whether a repair may copy a row (docs/operate/deleted-rows.md). Pure.</summary>
 public static class DeletionRule
 {
     /// <param name="keys">Rows of one table that the holder has, and another node lacks.</param>

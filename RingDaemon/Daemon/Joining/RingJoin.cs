@@ -92,7 +92,7 @@ public sealed partial class RingJoin(
     {
         if (state.Requests.Current.HasLeft)
         {
-            Report("it has left the ring permanently and can return only as a new node (docs/operations.md, leave)");
+            Report("it has left the ring permanently and can return only as a new node (docs/operate/operations.md, leave)");
             return;
         }
         await OwnServerUpAsync(stop);

@@ -135,7 +135,7 @@ public sealed class DnsCommands(
             ? BoardHost
             : null;
 
-    private static string OtherName => $"To keep them, see 'Bare domains and mail' in {Installation.PathOf("docs/dns.md")}.";
+    private static string OtherName => $"To keep them, see 'Bare domains and mail' in {Installation.PathOf("docs/start/dns.md")}.";
 
     private static string NoteOnUnreachable(DnsMember member, DnsSettings current) =>
         $"{member.Name} ({string.Join(", ", member.AddressesWith(current).DefaultIfEmpty(member.Host))}) does not answer in the ring. "

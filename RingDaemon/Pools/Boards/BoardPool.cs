@@ -35,7 +35,9 @@ public sealed class BoardPool(IMembership membership, UpgradeLock upgrade, IAudi
     public PoolKind Kind => PoolKind.Board;
 
     public string? WhyImpossible =>
-        host is null ? "This ring cannot start board nodes. That needs a local ring, or workers:ec2:boardTemplate (docs/pools.md)." : null;
+        host is null
+            ? "This ring cannot start board nodes. That needs a local ring, or workers:ec2:boardTemplate (docs/operate/pools.md)."
+            : null;
 
     public int FixedNodes => Members.Count(m => _workers.All(w => w.Member?.Name != m.Name));
 

@@ -7,7 +7,7 @@ using Connect.RingDaemon.Pools.Boards;
 
 namespace Connect.RingDaemon.Pools.Ec2;
 
-/// <summary>Runs board nodes on EC2 instances. An instance with the ring's tag is invited and joins by itself (docs/ec2.md). Its
+/// <summary>Runs board nodes on EC2 instances. An instance with the ring's tag is invited and joins by itself (docs/start/ec2.md). Its
 /// volume has all data and keys, and may have the only copy of a post. So it is deleted only if the node says that it has left.</summary>
 public sealed class Ec2Boards(Ec2Instances instances, NodeSettings node, MemberClient daemons, IAudit audit, TimeProvider time) : IBoardHost
 {
@@ -115,7 +115,7 @@ public sealed class Ec2Boards(Ec2Instances instances, NodeSettings node, MemberC
         var whyKept = hasLeft ? await TryGiveUpVolumeAsync(instance, cancel) : "its node has not confirmed that it left the ring";
         await instances.TerminateAsync(instance.Id, cancel);
         if (whyKept is not null && instance.KeptVolume is { } volume)
-            audit.Add($"keep the volume of {instance.Id}", whyKept, $"{volume} stays until you delete it (docs/pools.md)");
+            audit.Add($"keep the volume of {instance.Id}", whyKept, $"{volume} stays until you delete it (docs/operate/pools.md)");
     }
 
     /// <returns>Why it failed; null if it worked. A role without this permission must still be able to remove workers.</returns>

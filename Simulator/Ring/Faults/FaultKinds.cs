@@ -225,7 +225,7 @@ internal static class FaultKinds
         if (!ring.Backups.Remove(fault, out var backup) || backup.IsFresh && IsLastCopy(ring, fault.Node))
             return;
         // Within the half second that a daemon's memory is behind, and after it was lost with the machine, an old copy can pass for the
-        // latest if nobody else can be asked: docs/operations.md.
+        // latest if nobody else can be asked: docs/operate/operations.md.
         if (!ring[fault.Node].CanDetect(backup))
             return;
         Kill(ring, ring[fault.Node], Power.Down);

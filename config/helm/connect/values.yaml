@@ -1,4 +1,4 @@
-# docs/containers.md describes the chart. image.repository, image.tag and publicUrl are required.
+# docs/start/containers.md describes the chart. image.repository, image.tag and publicUrl are required.
 
 image:
   # Where you pushed the image of scripts/image, like registry.example.org/connect.
@@ -38,7 +38,7 @@ service:
   port: 80
   annotations: {}
 
-# For the host of publicUrl. Its controller must pass large uploads, and must not buffer live updates (docs/proxies.md).
+# For the host of publicUrl. Its controller must pass large uploads, and must not buffer live updates (docs/start/proxies.md).
 ingress:
   enabled: false
   className: ""
@@ -54,12 +54,12 @@ trustedProxies: []
 zones:
   # ScheduleAnyway, or DoNotSchedule to let a pod wait for a machine in the right zone.
   whenUnsatisfiable: ScheduleAnyway
-  # The label of a pod that names its zone (docs/zones.md). From version 1.35 on, Kubernetes copies it from the pod's machine.
+  # The label of a pod that names its zone (docs/start/zones.md). From version 1.35 on, Kubernetes copies it from the pod's machine.
   podLabel: topology.kubernetes.io/zone
 
 backup:
-  # A Secret with the variables of docs/automatic-backups.md, like CONNECT_BACKUP_TARGET=s3://bucket/board. Without it, choose a target
-  # at /admin/backups. A trial restore needs the size of the database as free space in a node's volume.
+  # A Secret with the variables of docs/operate/automatic-backups.md, like CONNECT_BACKUP_TARGET=s3://bucket/board. Without it, choose a
+  # target at /admin/backups. A trial restore needs the size of the database as free space in a node's volume.
   existingSecret: ""
   # A PersistentVolumeClaim that all pods get as /backups, for a target that is a folder. Several pods need ReadWriteMany.
   existingClaim: ""

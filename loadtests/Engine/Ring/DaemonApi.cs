@@ -6,7 +6,7 @@ using Connect.Node.Ring;
 
 namespace Connect.LoadTests.Ring;
 
-/// <summary>A client for the daemons of a ring (docs/daemon-api.md).</summary>
+/// <summary>A client for the daemons of a ring (docs/reference/daemon-api.md).</summary>
 public sealed class DaemonApi : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);

@@ -4,7 +4,7 @@ using Connect.LoadTests.ScenarioFiles.Syntax;
 
 namespace Connect.LoadTests.ScenarioFiles;
 
-/// <summary>A scenario that a user has written (docs/load-scenarios.md). It has been checked, and its data is in memory.</summary>
+/// <summary>A scenario that a user has written (docs/operate/load-scenarios.md). It has been checked, and its data is in memory.</summary>
 public sealed class ScenarioFile
 {
     private static readonly string[] Keys =

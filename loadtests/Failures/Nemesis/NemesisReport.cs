@@ -61,7 +61,7 @@ public static class NemesisReport
             <li>{Text(machine.Processor)}, {machine.Cores} cores, {machine.MemoryMegabytes} MB, kernel {Text(machine.Kernel)};
             {Text(machine.System)}; {Text(machine.Runtime)}; {Text(machine.Haproxy)}</li>
             <li>The load generator, the load balancer and all nodes ran on this machine; each node has its own network namespace.
-            How to read this page: docs/nemesis.md</li></ul>
+            How to read this page: docs/internals/nemesis.md</li></ul>
             </body></html>
             """;
     }

@@ -3,7 +3,8 @@ using static Connect.BoardWeb.Tests.Histories.Model.StoredRows;
 
 namespace Connect.BoardWeb.Tests.Histories.Acting.Rules;
 
-/// <summary>Who acts, and what their standing, role and credential allow at one moment (docs/moderation.md, docs/sign-in.md).</summary>
+/// <summary>Who acts, and what their standing, role and credential allow at one moment (docs/use/moderation.md,
+/// docs/use/sign-in.md).</summary>
 internal sealed class Actor
 {
     private static readonly string[] AllScopes = ["read", "write", "moderate", "administer"];

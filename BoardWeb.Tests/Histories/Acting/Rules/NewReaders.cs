@@ -3,7 +3,7 @@ using Connect.BoardWeb.Tests.Histories.Model;
 
 namespace Connect.BoardWeb.Tests.Histories.Acting.Rules;
 
-/// <summary>No earlier words, files or names gain a reader without consent, and consent is no permission (docs/private-places.md). It
+/// <summary>No earlier words, files or names gain a reader without consent, and consent is no permission (docs/use/private-places.md). It
 /// remembers all audiences that each word has had.</summary>
 internal sealed record NewReaders
 {

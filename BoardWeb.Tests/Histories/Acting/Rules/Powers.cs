@@ -1,6 +1,6 @@
 namespace Connect.BoardWeb.Tests.Histories.Acting.Rules;
 
-/// <summary>Acting and then rewinding leaves nobody with more than before (docs/moderation.md).</summary>
+/// <summary>Acting and then rewinding leaves nobody with more than before (docs/use/moderation.md).</summary>
 internal static class Powers
 {
     /// <summary>What people can do now and could not at the start, with the people and things that existed then.</summary>

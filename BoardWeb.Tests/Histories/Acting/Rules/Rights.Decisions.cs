@@ -109,7 +109,7 @@ internal sealed partial class Rights
             _ => false,
         };
 
-    /// <summary>Closing an account with its posts erases the titles of its topics, also of hidden ones (docs/accounts.md).</summary>
+    /// <summary>Closing an account with its posts erases the titles of its topics, also of hidden ones (docs/use/accounts.md).</summary>
     private bool LosesTitle(Row topic) => Closes(topic["author_id"]) && step.Decision("posts-erased", topic["author_id"]) is not null;
 
     private bool OnPost(Row post, string property, string value) =>

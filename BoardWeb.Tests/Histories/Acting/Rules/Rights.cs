@@ -104,11 +104,11 @@ internal sealed partial class Rights(Step step)
             _ => false,
         };
 
-    /// <summary>An import writes in any name and place, except in the conversations of the board (docs/archive.md).</summary>
+    /// <summary>An import writes in any name and place, except in the conversations of the board (docs/use/archive.md).</summary>
     private bool IsImported(Row row) => IsImport && row["node"] == "0" && !State.IsConversation(State.TopicOf(row));
 
     /// <summary>After a merge, the board itself repeats a removal and its ban for the other accounts, except for staff
-    /// (docs/accounts.md).</summary>
+    /// (docs/use/accounts.md).</summary>
     private bool ExtendsRemoval(Row row)
     {
         if (row.Table == "act")
@@ -160,7 +160,7 @@ internal sealed partial class Rights(Step step)
             || row.Table == "mention"
             || (Me.Administers && row["value"] == "reader" && IsDerived(row))
             || (row.Table == "topic" && IsMove)
-            // A secret vote withdraws those of the person's other accounts (docs/accounts.md).
+            // A secret vote withdraws those of the person's other accounts (docs/use/accounts.md).
             || (row.Table == "secret_vote" && row["choices"] == "" && IsMineByProvenMerge(author))
         );
 
@@ -183,7 +183,7 @@ internal sealed partial class Rights(Step step)
         && step.Decision("waits") is null
         && !HadListedWord(row);
 
-    /// <summary>A message that only moderators get is not held (docs/private-places.md).</summary>
+    /// <summary>A message that only moderators get is not held (docs/use/private-places.md).</summary>
     private bool IsMessageForModerators(Row row) =>
         row.Table == "post"
         && Rows.With("participant", "topic_id", row["topic_id"])

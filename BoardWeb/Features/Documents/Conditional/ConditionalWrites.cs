@@ -5,7 +5,7 @@ using Connect.Node.Ring;
 namespace Connect.BoardWeb.Features.Documents;
 
 /// <summary>Checks the condition of a change for the whole ring, so that of several such changes only one succeeds
-/// (docs/conditional-writes.md).</summary>
+/// (docs/reference/conditional-writes.md).</summary>
 public sealed class ConditionalWrites(DocumentStore store, RingLocks locks, WriteBatcher writes)
 {
     /// <summary>How long a change waits for its lock and for the latest revision. 3 s.</summary>

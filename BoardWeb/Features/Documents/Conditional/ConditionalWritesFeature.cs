@@ -1,6 +1,6 @@
 namespace Connect.BoardWeb.Features.Documents;
 
-/// <summary>The part of the data service that gives conditional changes one winner (docs/conditional-writes.md).</summary>
+/// <summary>The part of the data service that gives conditional changes one winner (docs/reference/conditional-writes.md).</summary>
 internal sealed class ConditionalWritesFeature : Feature
 {
     public override void AddServices(IServiceCollection services)

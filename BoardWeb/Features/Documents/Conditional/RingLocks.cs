@@ -8,8 +8,8 @@ using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Features.Documents;
 
-/// <summary>Lets one request at a time in the whole ring read and then change a document (docs/conditional-writes.md). A request must not
-/// hold two such locks.</summary>
+/// <summary>Lets one request at a time in the whole ring read and then change a document (docs/reference/conditional-writes.md). A request
+/// must not hold two such locks.</summary>
 public sealed class RingLocks(DocumentStore store, WriteBatcher writes, NodeSettings settings, IClusterKeys keys) : IDisposable
 {
     /// <summary>How long a change waits that can also do without the lock. 1 s.</summary>
