@@ -18,10 +18,11 @@ public sealed class SiteTests : IDisposable
         var result = await Tool.RunAsync(build, TimeSpan.FromMinutes(5), default);
 
         Assert.True(result.ExitCode == 0, result.Output);
-        Assert.Contains("href=\"../runbook/disk-full/\"", Read("tags/index.html"), StringComparison.Ordinal);
-        Assert.Contains("files/#storage", Read("search/search_index.json"), StringComparison.Ordinal);
+        Assert.Contains("href=\"../../runbook/disk-full/\"", Read("use/tags/index.html"), StringComparison.Ordinal);
+        Assert.Contains("use/files/#storage", Read("search/search_index.json"), StringComparison.Ordinal);
         Assert.Contains("<svg", Read("images/compare.svg"), StringComparison.Ordinal);
-        Assert.Contains("href=\"../source/config/aws/three-nodes.yaml.txt\"", Read("ec2/index.html"), StringComparison.Ordinal);
+        Assert.Contains("href=\"../../source/config/aws/three-nodes.yaml.txt\"", Read("start/ec2/index.html"), StringComparison.Ordinal);
+        Assert.Contains("href=\"../operate/backup/\">docs/operate/backup.md", Read("backup/index.html"), StringComparison.Ordinal);
         Assert.Contains("Resources:", Read("source/config/aws/three-nodes.yaml.txt"), StringComparison.Ordinal);
     }
 
