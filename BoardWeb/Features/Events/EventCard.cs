@@ -77,9 +77,12 @@ public static class EventCard
             html.Add($" <span class=\"badge\">{T["Events.Cancelled"]}</span>");
         html.Add($"</p>");
         AddPlaceAndSeries(html, address, plan, view);
-        html.Add($"<p class=\"meta\"><a rel=\"nofollow\" href=\"{page}\">{TextOf(shown.CountsOn(date.Day))}</a> · ");
+        html.Add($"<p class=\"meta\"><a rel=\"nofollow\" href=\"{page}\">{TextOf(shown.CountsOn(date.Day))}</a>");
         var file = title is null ? $"{address}.ics" : $"{address}.ics{QueryOf(plan, date)}";
-        html.Add($"<a rel=\"nofollow\" href=\"{file}\">{T["Events.ToCalendar"]}</a></p></div>");
+        // Without a title, the file has the whole series, whose other dates may take place.
+        if (!date.IsCancelled || (title is null && !plan.IsCancelled))
+            html.Add($" · <a rel=\"nofollow\" href=\"{file}\">{T["Events.ToCalendar"]}</a>");
+        html.Add($"</p></div>");
         if (view.Answer is not null)
             AddButtons(html, page, view);
         html.Add($"</event-card>");
