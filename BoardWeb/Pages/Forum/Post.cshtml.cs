@@ -122,7 +122,7 @@ public sealed class PostModel(
         if (Preview is not null || !ModelState.IsValid)
             return ModelState.IsValid ? Page() : FormWithErrors();
         var result = await posting.ChangeAsync(User, id, Reason, current => MergeAsync(current, cancel), cancel);
-        if (result.Refusal is null && ConflictSince is { } began && Version is { } shown)
+        if (result.Refusal is null && result.Posted.Write.Ids.Count > 0 && ConflictSince is { } began && Version is { } shown)
             await coauthors.TellOverruledAsync(Post, Me!.Value, began, shown, Body ?? "", cancel);
         return result.Refusal is { } refusal
             ? Refused(refusal)
