@@ -16,7 +16,7 @@ namespace Connect.BoardWeb.Forum.Topics;
 
 /// <summary>
 /// The projection of all topics (<see cref="TopicTable"/>) and of the <see cref="LatestPosts"/>. A channel lists the topics with the newest
-/// posts first, and no index can provide this order, because rows never change.
+/// posts first, and no index can provide this order, because a reply does not update its topic's row.
 /// </summary>
 public sealed class TopicDirectory(
     BoardDatabase database,
