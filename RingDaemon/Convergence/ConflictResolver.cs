@@ -9,7 +9,7 @@ namespace Connect.RingDaemon.Convergence;
 
 /// <summary>
 /// Resolves conflicting rows: rows with the same key but different contents. The board updates no content, and erasures give all nodes the
-/// same rows. So somebody changed one by hand, or a page is corrupt. No program can know which version is right, so an operator names the
+/// same rows. So somebody edited a row by hand, or a page is corrupt. No program can know which version is right, so an operator names the
 /// node that has it. Every other member then replaces its own row, without the binary log, and saves the old version first.
 /// </summary>
 public sealed class ConflictResolver(

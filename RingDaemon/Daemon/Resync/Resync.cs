@@ -17,7 +17,7 @@ public sealed record ResyncResult(string? Fault, ServerIdentity? Identity, GtidS
 
 /// <summary>
 /// A resync (docs/internals/resync.md): repairs a server whose GTIDs are wrong, or whose missing transactions are in no log any more. It
-/// copies rows in both directions first, which is always possible because only erasure changes a row. Only then it sets a new GTID
+/// copies rows in both directions first, which is always possible because the board updates no content. Only then it sets a new GTID
 /// position.
 /// <list type="number">
 /// <item>Close the server for posts and stop replication. A post that is written after the next step would exist only here.</item>
