@@ -43,7 +43,7 @@ public sealed class PublishingStory(ITestOutputHelper output) : ContainerStory(o
             cd "$0"; ls -l
             openssl dgst -sha256 -verify release.pem -signature SHA256SUMS.sig SHA256SUMS
             [ "$(sha256sum --check SHA256SUMS | grep -c OK)" = "$(ls | grep -vc SHA256SUMS)" ]
-            tar -tzf "connect-manual_$1.tar.gz" connect-manual/containers/index.html
+            tar -tzf "connect-manual_$1.tar.gz" connect-manual/start/containers/index.html
             "$4/helm" template "connect-$1.tgz" --set image.repository=mine,publicUrl=http://board.test | grep "mine:$1"
             "$3" rmi --no-prune "localhost/connect:$1"; gunzip <"connect-image_$1_$2.tar.gz" | "$3" load
             "$3" run --rm --network none "localhost/connect:$1" --version | grep -x "$1"
