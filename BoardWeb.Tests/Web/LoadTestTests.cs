@@ -90,6 +90,28 @@ public sealed class LoadTestTests(MariaDbStage stage) : IDisposable
         Assert.True(signUps == 11, $"{signUps} sign-ups for 10 members. {output}");
     }
 
+    [Fact]
+    public async Task A_member_who_signs_up_with_another_address_opens_no_page_with_it()
+    {
+        var (board, url) = LocalApp.Make();
+        await using var _ = board;
+        List<string> requests = [];
+        board.Use(
+            (context, next) =>
+            {
+                if (context.Request.Headers.ContainsKey("X-Forwarded-For"))
+                    requests.Add($"{context.Request.Method} {context.Request.Path}");
+                return next(context);
+            }
+        );
+        board.MapPost("/signup", () => Results.Redirect("/"));
+        board.MapGet("/{**page}", () => "/signout");
+        await board.StartAsync(TestContext.Current.CancellationToken);
+        using var browser = new LoadTests.Ring.Browser(url, TimeSpan.FromSeconds(30));
+        await browser.SignUpAsync("ann", TestContext.Current.CancellationToken, address: "10.99.0.1");
+        Assert.Equal(["POST /signup"], requests);
+    }
+
     private string Report(string type) => Assert.Single(Directory.GetFiles(_folder, "*." + type));
 
     private async Task<(int Code, string Output)> RunAsync(params string[] arguments)

@@ -119,9 +119,7 @@ public sealed partial class Browser : IDisposable
                 }
             ),
         };
-        if (address is not null)
-            request.Headers.Add("X-Forwarded-For", address);
-        using var answer = await Http.SendAsync(request, cancel);
+        using var answer = await (address is null ? Http.SendAsync(request, cancel) : SendAsAsync(address, request, cancel));
         var after = await PageAsync("/drafts", cancel);
         HttpStatusCode[] statuses = [before.Status, answer.StatusCode, after.Status];
         WasBusy = statuses.Any(status => status is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable);
@@ -129,6 +127,21 @@ public sealed partial class Browser : IDisposable
             throw new MeasurementException(
                 $"{name} could not sign in: {(int)answer.StatusCode} at {answer.RequestMessage!.RequestUri!.AbsolutePath}."
             );
+    }
+
+    /// <summary>Follows no redirect. Its page would count as that of another reader, so the board would throttle the real address for the
+    /// next seconds (docs/adr/0049).</summary>
+    private async Task<HttpResponseMessage> SendAsAsync(string address, HttpRequestMessage request, CancellationToken cancel)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            CookieContainer = Cookies,
+        };
+        using var http = new HttpClient(handler.WrapSocketErrors()) { BaseAddress = Http.BaseAddress, Timeout = Http.Timeout };
+        request.Headers.Add("X-Forwarded-For", address);
+        return await http.SendAsync(request, cancel);
     }
 
     [GeneratedRegex("name=\"__RequestVerificationToken\"[^>]* value=\"([^\"]+)\"")]
