@@ -66,7 +66,7 @@ public sealed partial class ReadmeStory
             string[] report = words[0] == "load" ? ["--out", Path.Combine(ring.Folder, "reports")] : [];
             var output = new StringWriter();
             var code = await CommandLine.RunAsync([.. words, .. report, "--data", ring.Folder], output, output);
-            return (code, $"{output}".Replace($" --data {ring.Folder}", "", StringComparison.Ordinal));
+            return (code, $"{output}");
         }
         var script = command
             .Replace(".ring/", $"{ring.Folder}/", StringComparison.Ordinal)

@@ -129,8 +129,8 @@ public sealed partial class Browser : IDisposable
             );
     }
 
-    /// <summary>Follows no redirect. Its page would count as that of another reader, so the board would throttle the real address for the
-    /// next seconds (docs/adr/0049).</summary>
+    /// <summary>Follows no redirect. The next page would come from the invented address, so the board would see another reader, and
+    /// throttle the real one for some seconds (docs/adr/0049).</summary>
     private async Task<HttpResponseMessage> SendAsAsync(string address, HttpRequestMessage request, CancellationToken cancel)
     {
         var handler = new SocketsHttpHandler

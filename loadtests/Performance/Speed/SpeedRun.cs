@@ -103,8 +103,6 @@ public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, Cancellati
     private async Task<List<Comparison>> ReadAsync(Kind[] kinds, int constantPort)
     {
         var copies = new List<byte[]>();
-        // For some seconds after the sign-ins from other addresses, the board slows one that asks for many pages. Guests are not slowed.
-        await TurnAsync(kinds[0], TurnSeconds, counts: false);
         foreach (var kind in kinds)
         {
             var seconds = kind.Cookies.Count == 1 || kind.Posts is not null ? ShortSeconds : TurnSeconds;
