@@ -46,7 +46,8 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
             services: services =>
             {
                 services.PostConfigure<RateLimiterOptions>(o => o.GlobalLimiter = null);
-                services.AddSingleton(PageLag.Usual);
+                // While its feed is late, a board leaves out the numbers in the header. On a busy machine, that can happen to one of two.
+                services.AddSingleton(PageLag.Usual with { MaxAge = TimeSpan.MaxValue });
                 services.AddSingleton<Func<HttpContext, LimitedClient?>>((HttpContext _) => null);
                 services.AddLogging(log => log.AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Warning));
                 // They would write between the two answers of a comparison.

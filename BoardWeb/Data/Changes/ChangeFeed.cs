@@ -11,6 +11,9 @@ namespace Connect.BoardWeb.Data.Changes;
 public sealed record PageLag(TimeSpan Value)
 {
     public static readonly PageLag Usual = new(TimeSpan.FromMilliseconds(250));
+
+    /// <summary>What is in memory is not used without a step if the last one is older. Two regular steps can fail in this time.</summary>
+    public TimeSpan MaxAge { get; init; } = TimeSpan.FromSeconds(3);
 }
 
 /// <summary>
@@ -20,15 +23,13 @@ public sealed record PageLag(TimeSpan Value)
 /// </summary>
 public sealed class ChangeFeed : IDisposable
 {
-    /// <summary>What is in memory is not used without a step if the last one is older. Two regular steps can fail in this time.</summary>
-    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(3);
-
     private readonly BoardDatabase _database;
     private readonly ChangeQueries _queries;
     private readonly ChangeCursor _cursor;
     private readonly IReadOnlyList<Table> _tables;
     private readonly Lazy<IEnumerable<IProjection>> _projections;
     private readonly TimeProvider _time;
+    private readonly TimeSpan _maxAge;
     private readonly ILogger<ChangeFeed> _log;
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly TaskCompletionSource _started = NewSignal();
@@ -60,7 +61,7 @@ public sealed class ChangeFeed : IDisposable
     )
     {
         (_database, Versions, _tables, _log, _queries) = (database, versions, [.. tables], log, new(database));
-        (_time, Lag) = (time, lag.Value);
+        (_time, Lag, _maxAge) = (time, lag.Value, lag.MaxAge);
         Followed = [.. _tables.Where(t => t.Followed is not null)];
         _cursor = new(database, _queries, Followed, Watermarks.None, time) { Reset = () => ResetAsync(CancellationToken.None) };
         _projections = new(services.GetServices<IProjection>); // they need the feed
@@ -96,7 +97,7 @@ public sealed class ChangeFeed : IDisposable
     public IReadOnlyList<Guid> Rewinds => _cursor.Rewinds;
 
     /// <summary>False if what is in memory is too old to be used without a step.</summary>
-    public bool IsRecent => Started.IsCompleted && Age < MaxAge;
+    public bool IsRecent => Started.IsCompleted && Age < _maxAge;
 
     /// <summary>The time since the last complete step began.</summary>
     internal TimeSpan Age => Stopwatch.GetElapsedTime(_last.Began);
@@ -146,7 +147,7 @@ public sealed class ChangeFeed : IDisposable
     public Task LatestAsync(CancellationToken cancel) => ReachAsync(NextStep, cancel);
 
     /// <summary>For checks of permissions, mostly without a query. Decisions of this node count at once, those of other nodes about a
-    /// second after they have arrived, and never later than <see cref="MaxAge"/>.</summary>
+    /// second after they have arrived, and never later than <see cref="PageLag.MaxAge"/>.</summary>
     public Task RecentAsync(CancellationToken cancel) => IncludeAsync(Own.Of(CoreTables.Decision, CoreTables.Participant), cancel);
 
     /// <summary>As <see cref="LatestAsync"/>, unless a step began within this time. If that one is still running, it waits only for its
@@ -233,7 +234,7 @@ public sealed class ChangeFeed : IDisposable
 
     /// <summary>As <see cref="LatestAsync"/>, for the moment at which this was <see cref="NextStep"/>.</summary>
     /// <remarks>All callers for one step take the turn once. If thousands passed it one by one, the next step would come after
-    /// <see cref="MaxAge"/>. Then every request would join that queue, and read its token or account again.</remarks>
+    /// <see cref="PageLag.MaxAge"/>. Then every request would join that queue, and read its token or account again.</remarks>
     internal Task ReachAsync(long step, CancellationToken cancel)
     {
         if (_last.Number >= step)
