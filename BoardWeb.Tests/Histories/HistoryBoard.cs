@@ -46,7 +46,7 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
             services: services =>
             {
                 services.PostConfigure<RateLimiterOptions>(o => o.GlobalLimiter = null);
-                // While its feed is late, a board leaves out the numbers in the header. On a busy machine, that can happen to one of two.
+                // A board with a late feed omits the header's numbers. On a busy machine, two compared boards could then differ.
                 services.AddSingleton(PageLag.Usual with { MaxAge = TimeSpan.MaxValue });
                 services.AddSingleton<Func<HttpContext, LimitedClient?>>((HttpContext _) => null);
                 services.AddLogging(log => log.AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Warning));

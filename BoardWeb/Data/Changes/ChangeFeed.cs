@@ -12,7 +12,7 @@ public sealed record PageLag(TimeSpan Value)
 {
     public static readonly PageLag Usual = new(TimeSpan.FromMilliseconds(250));
 
-    /// <summary>What is in memory is not used without a step if the last one is older. Two regular steps can fail in this time.</summary>
+    /// <summary>If the feed's last step is older than this, caches are not trusted. Two regular steps can fail in this time.</summary>
     public TimeSpan MaxAge { get; init; } = TimeSpan.FromSeconds(3);
 }
 
