@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using Connect.Cli.Local;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Checks;
@@ -260,12 +261,13 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
         Assert.Equal($"{Visitor} https", MachineHaproxy.Seen(post));
         Assert.Equal([text, text], _haproxy.Board.Bodies);
 
-        using var saved = await client.PostAsync($"{Https}/api/v1/tokens", new StringContent("{}"));
+        using var saved = await client.PostAsync($"{Https}/api/v1/tokens", new ContentWithLateEnd("{}"));
         Assert.Equal($"{Visitor} https", MachineHaproxy.Seen(saved));
         Assert.EndsWith("; Secure", Assert.Single(saved.Headers.GetValues("Set-Cookie")), StringComparison.Ordinal);
         _haproxy.Board.Faults.Enqueue(TinyFault.Reset);
-        using var failed = await client.PostAsync($"{Https}/api/v1/tokens", new StringContent("{}"));
+        using var failed = await client.PostAsync($"{Https}/api/v1/tokens", new ContentWithLateEnd("{}"));
         await HaproxyRepeatTests.AssertProblemAsync(HttpStatusCode.BadGateway, failed);
+        Assert.Equal(client.DefaultRequestVersion, failed.Version);
         Assert.Equal(4, _haproxy.Board.Bodies.Count);
     }
 
@@ -354,6 +356,17 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
             await Eventually.IsTrueAsync(() => held.IsCompleted || _haproxy.Board.Bodies.Count > before);
             if (held.IsCompleted)
                 Assert.Fail($"Request {i} got {(await held).StatusCode}.");
+        }
+    }
+
+    /// <summary>Over HTTP/2, .NET ends a request with a frame of its own, which a lost packet or a busy machine can delay.</summary>
+    private sealed class ContentWithLateEnd(string text) : ByteArrayContent(Encoding.UTF8.GetBytes(text))
+    {
+        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
+        {
+            await base.SerializeToStreamAsync(stream, context, cancellationToken);
+            await stream.FlushAsync(cancellationToken);
+            await Task.Delay(TimeSpan.FromMilliseconds(300), CancellationToken.None);
         }
     }
 }
