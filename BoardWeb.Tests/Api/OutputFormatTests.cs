@@ -7,6 +7,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Webhooks;
+using Connect.BoardWeb.Tests.Data;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Importers.Lists;
@@ -46,21 +47,26 @@ public sealed class OutputFormatTests(MariaDbStage ring)
         var slug = $"o-{PageTests.Unique().ToLowerInvariant()}";
         var title = UserText.Cut(text, PostRules.MaxTitle - 1);
         await SendAsync("channels", new { slug, title = "plain" });
-        var made = await SendAsync($"channels/{slug}/topics", new { title = "plain", body = $"{text}\n\n    {text}\n\n`{text}`" });
+        var made = await SendAsync($"channels/{slug}/topics", new { title = "plain", body = $"{text}\n\n    {text}\n\n`{text}`\n\nplain" });
         var (topic, post) = (made.GetProperty("id").GetGuid(), made.GetProperty("postId").GetGuid());
         // Titles have stricter rules today than the rows that a board can contain.
         await ring.SqlAsync(c => c.Execute("UPDATE channel SET title = @title WHERE slug = @slug", new { title, slug }));
         await ring.SqlAsync(c => c.Execute("UPDATE topic SET title = @title WHERE id = @topic", new { title, topic = Ids.Bytes(topic) }));
+        await Task.WhenAll(RepairedRowsTests.ReportAsync(ring.A), RepairedRowsTests.ReportAsync(ring.B));
         var body = (await admin.GetFromJsonAsync<JsonElement>($"/api/v1/posts/{post}")).GetProperty("body").GetString()!;
         Assert.Contains(text, body, StringComparison.Ordinal);
 
         foreach (var feed in new[] { $"/t/{topic}/feed", $"/c/{slug}/feed" })
             Assert.Single(XDocument.Parse(await admin.GetStringAsync(feed)).Root!.Elements(Atom + "entry"));
         Assert.NotEmpty(XDocument.Parse(await admin.GetStringAsync($"/sitemap/{Uuid7.TimeOf(topic):yyyy-MM}.xml")).Root!.Elements());
-        Assert.Single(JsonOf(await admin.GetStringAsync($"/api/v1/channels/{slug}/topics")).GetProperty("items").EnumerateArray());
+        var listed = JsonOf(await admin.GetStringAsync($"/api/v1/channels/{slug}/topics")).GetProperty("items").EnumerateArray();
+        Assert.Equal(title, Assert.Single(listed).GetProperty("title").GetString());
 
         using var reader = new PlainBrowser(ring.B.Url);
-        foreach (var path in new[] { $"/t/{topic}", $"/c/{slug}", $"/p/{post}", $"/search?q=plain&topic={topic}" })
+        var search = $"/search?q=plain&topic={topic}";
+        await ring.B.IndexAsync();
+        Assert.Single((await reader.GoAsync(search)).QuerySelectorAll("h2 a.title"));
+        foreach (var path in new[] { $"/t/{topic}", $"/c/{slug}", $"/p/{post}", search })
         {
             var page = await reader.GoAsync(path);
             Assert.Equal((HttpStatusCode.OK, path), (reader.Status, path));

@@ -9,6 +9,7 @@ using AngleSharp.Html.Parser;
 using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Tests.Api;
+using Connect.BoardWeb.Tests.Data;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
@@ -61,6 +62,7 @@ public sealed partial class DigestTests(MariaDbStage withoutMail)
                 new { title = "Hello\r\nBcc: victim@evil.example\r\n\r\n<b>", id = Uuid7.ToBytes(broken) }
             )
         );
+        await RepairedRowsTests.ReportAsync(stage.A); // it may have the first title in memory
         using (var admin = stage.Admin())
         {
             await FollowAsync(ann, stage, harmful);
