@@ -31,6 +31,7 @@ public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mys
     [Theory, Trait("Run", "all")]
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
+    [InlineData("47427c06")]
     public async Task Every_example_of_a_release_still_runs(string commit) =>
         await AssertRunsAsync(await File.ReadAllTextAsync(new StoredRelease(commit).ExamplesFile), mariaDb);
 

@@ -39,6 +39,8 @@ public sealed class CompatibilityTests(MariaDbStage stage)
             new TheoryDataRow<string, Engine>("67a56ec2", Engine.MySQL).WithTrait("Run", "all"),
             new TheoryDataRow<string, Engine>("b75edffa", Engine.MariaDB),
             new TheoryDataRow<string, Engine>("b75edffa", Engine.MySQL).WithTrait("Run", "all"),
+            new TheoryDataRow<string, Engine>("47427c06", Engine.MariaDB),
+            new TheoryDataRow<string, Engine>("47427c06", Engine.MySQL).WithTrait("Run", "all"),
         };
 
     [Theory]
@@ -47,6 +49,7 @@ public sealed class CompatibilityTests(MariaDbStage stage)
     [InlineData("f47e6262")]
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
+    [InlineData("47427c06")]
     public async Task Every_interface_of_a_release_still_exists(string commit)
     {
         var offered = await File.ReadAllLinesAsync(new StoredRelease(commit).InterfacesFile);
@@ -58,12 +61,25 @@ public sealed class CompatibilityTests(MariaDbStage stage)
     [InlineData("f47e6262")]
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
+    [InlineData("47427c06")]
     public void The_settings_of_a_ring_mean_what_they_meant_in_its_release(string commit)
     {
         var release = new StoredRelease(commit);
         var ring = release.SealedSettings.TryRead(new ClusterKeys([release.Settings.Key]));
         Assert.NotNull(ring);
         AssertNothingMissing(Values("ring", release.Settings.Meaning), Values("ring", RecordedSettings.MeaningOf(ring)));
+    }
+
+    [Theory]
+    [InlineData("47427c06")]
+    public void The_backup_of_a_release_gives_the_settings_of_its_ring(string commit)
+    {
+        var release = new StoredRelease(commit);
+        var saved = BackupFile.Open(release.BackupFile, commit, StoredRelease.Passphrase, default).Header.Settings;
+        Assert.NotNull(saved);
+        var meaning = RecordedSettings.MeaningOf(saved);
+        foreach (var part in new[] { "Mail", "SignIn", "TrustedProxies", "AlertAddresses", "Acme" })
+            AssertNothingMissing(Values(part, release.Settings.Meaning.GetProperty(part)), Values(part, meaning.GetProperty(part)));
     }
 
     [Theory, MemberData(nameof(Releases))]

@@ -97,9 +97,18 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
     [Theory]
     [InlineData(Engine.MariaDB)]
     [InlineData(Engine.MySQL)]
-    public async Task A_ring_of_b75edffa_is_upgraded_under_posts_and_both_releases_continue_each_other_s_backups(Engine engine)
+    public Task A_ring_of_b75edffa_is_upgraded_under_posts_and_both_releases_continue_each_other_s_backups(Engine engine) =>
+        UpgradeWithBackupsAsync("b75edffa", engine);
+
+    [Theory]
+    [InlineData(Engine.MariaDB)]
+    [InlineData(Engine.MySQL)]
+    public Task A_ring_of_47427c06_is_upgraded_under_posts_and_both_releases_continue_each_other_s_backups(Engine engine) =>
+        UpgradeWithBackupsAsync("47427c06", engine);
+
+    private async Task UpgradeWithBackupsAsync(string commit, Engine engine)
     {
-        await StartAsync("b75edffa", engine);
+        await StartAsync(commit, engine);
         var (target, passphrase) = (_build.At("backups"), TestBackups.PassphraseOptions(_build.Path));
         await ConnectAsync(_old, ExitCodes.Done, "settings", "set", $"backup:target={target}", $"backup:passphraseFile={passphrase[1]}");
         await ProtectedAsync();
@@ -128,6 +137,7 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
     [Theory]
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
+    [InlineData("47427c06")]
     public async Task The_folder_of_connect_run_keeps_its_posts_and_sessions_from_a_release_to_this_build_and_back(string commit)
     {
         await GetProgramsAsync(commit);
@@ -162,6 +172,7 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
     [InlineData("f47e6262")]
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
+    [InlineData("47427c06")]
     public async Task The_backup_and_the_export_of_a_running_release_give_new_rings_with_every_post(string commit)
     {
         await StartAsync(commit);

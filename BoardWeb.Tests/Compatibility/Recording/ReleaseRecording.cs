@@ -60,6 +60,8 @@ public sealed class ReleaseRecording(MariaDbStage stage, MySqlStage mysql)
         var node = BoardNode.SettingsFor(stage.Server, "n1", stage.Server.Folder, settings => settings.Files = bucket.Settings);
         node.Database.AccountsFile = Path.Combine(stage.Server.Folder, "reader.json");
         (DatabaseAccounts.Generate() with { Daemon = new("tester", "Aa1_tester") }).Save(node.Database.AccountsFile);
+        node.StateFolder = Directory.CreateDirectory(Path.Combine(stage.Server.Folder, "reader")).FullName;
+        SampleSettings.WriteForBackups(node);
         return node;
     }
 
@@ -77,6 +79,7 @@ public sealed class ReleaseRecording(MariaDbStage stage, MySqlStage mysql)
         await SamplePeople.AddAsync(recorder, member);
         await SampleApplications.AddAsync(recorder, member);
         await SampleClub.AddAsync(recorder, member);
+        await SampleSeries.AddAsync(recorder);
         await SampleForum.AddAsync(recorder);
         await SampleOwner.AddAsync(recorder);
         // A required provider would end the sample's passwords. This row is left on a board that has had one.

@@ -52,7 +52,8 @@ internal static class SampleDeliveries
     {
         var author = (await board.PersonAsync("administrator")).Id;
         var text = new AnnouncementText("Summer party", "Bring a salad.", Group: null);
-        await sender.Service<Announcements>().BeginAsync(Announcements.IdOf(author, "party"), author, text, recipients: 2);
+        var menu = await board.SendAsync(board.Admin, "POST /api/v1/files?name=menu.txt", new ByteArrayContent("Salad"u8.ToArray()));
+        await sender.Service<Announcements>().BeginAsync(Announcements.IdOf(author, "party"), author, text, 2, (Guid)menu["id"]!);
         await RowsAsync(board.Stage, "announcement", 2);
         board.Pages.Add(new("/admin/announcements", text.Subject, ForStaff: true));
     }

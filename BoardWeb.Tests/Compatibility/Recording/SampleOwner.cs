@@ -49,7 +49,8 @@ internal static class SampleOwner
         const string Name = "Sailor";
         var link = await InvitationTests.InviteAsync(owner, ("Label", "For the regatta"), ("Days", "0"));
         board.Pages.Add(new(owner.Path, link, ForStaff: true));
-        await SendAsync(owner, "/admin/invitations/list?handler=send", ("addresses", "guest@reader.example"), ("days", "0"));
+        (string, string)[] invitation = [("addresses", "guest@reader.example"), ("days", "0"), ("message", "Come aboard.")];
+        await SendAsync(owner, "/admin/invitations/list?handler=send", invitation);
         await SendAsync(owner, "/admin/sign-up?handler=question", ("text", "Which boat?"));
         using var browser = new PlainBrowser(board.Stage.A.Url);
         await browser.GoAsync(link);

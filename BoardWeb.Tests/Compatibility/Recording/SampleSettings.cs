@@ -67,6 +67,20 @@ internal static class SampleSettings
         return new(key, RecordedSettings.MeaningOf(ring));
     }
 
+    /// <summary>Gives a node settings for its backups to save. The backup uses them, so they name the node's own bucket.</summary>
+    public static void WriteForBackups(NodeSettings node)
+    {
+        var values = Values.Where(value => value.Key.Split(':')[0] is not (RingSettings.Files or RingSettings.Backup)).ToDictionary();
+        values["files:bucket"] = node.Files.Bucket;
+        values["files:endpoint"] = node.Files.Endpoint;
+        values["files:accessKey"] = node.Files.AccessKey;
+        values["files:secretKey"] = node.Files.SecretKey;
+        var ring = RingSettings.Empty;
+        foreach (var change in new SettingsChange[] { new(values), new(null, ["signIn:removed"]) })
+            ring = ring.Merge(RingSettingsEdit.Apply(ring, change, "n1", DateTimeOffset.UtcNow));
+        new RingSettingsFile(node).Write(ring, ClusterKeys.Load(node.KeyFile));
+    }
+
     private static RingCertificate NewCertificate(DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
