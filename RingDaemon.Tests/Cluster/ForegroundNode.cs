@@ -207,7 +207,7 @@ internal sealed class ForegroundNode : IAsyncDisposable
     }
 
     private Task UntilAsync(Func<Task<bool>> condition, Func<string> what) =>
-        Eventually.IsTrueAsync(
+        Eventually.MustAsync(
             async () =>
             {
                 var isTrue = await condition();

@@ -18,7 +18,8 @@ internal sealed class RingMustRecoverAttribute : BeforeAfterTestAttribute
 
     public override void After(MethodInfo methodUnderTest, IXunitTest test)
     {
+        var hasFailed = TestContext.Current.TestState?.Result == TestResult.Failed;
         if (RingsByTest.TryRemove(test.UniqueID, out var ring))
-            Task.Run(ring.EndAsync).GetAwaiter().GetResult();
+            Task.Run(() => ring.EndAsync(hasFailed)).GetAwaiter().GetResult();
     }
 }

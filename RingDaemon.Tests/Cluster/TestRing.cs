@@ -116,16 +116,13 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
     /// <summary>Starts the node and waits until the whole ring is healthy.</summary>
     public async Task StartAsync(string node)
     {
-        var began = Stopwatch.GetTimestamp();
         try
         {
             await Local.StartAsync(node, SilentProgress.Instance, RingDeadline, Cancel);
         }
         catch (LocalRingException e)
         {
-            var why = $"{e.Message} {Evidence.Keep(Local.Folder)}";
-            Assert.True(Stopwatch.GetElapsedTime(began) >= RingDeadline, why);
-            throw new TimeoutException(why);
+            Assert.Fail($"{e.Message} {Evidence.Keep(Local.Folder)}");
         }
         await HealthyAsync();
     }
@@ -153,26 +150,18 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
         return null;
     }
 
-    /// <summary>Waits until the status meets the condition. Fails with the last status if the deadline passes.</summary>
+    /// <summary>Waits until the status meets the condition. If the deadline passes, the story fails with the last status, and gets no
+    /// second run: a slow machine does not explain a ring that stays in the wrong state for minutes.</summary>
     public async Task<RingReport> UntilAsync(Func<RingReport, bool> condition, string what, TimeSpan? deadline = null, string? from = null)
     {
         RingReport? last = null;
-        try
-        {
-            await Eventually.IsTrueAsync(
-                async () => (last = await StatusAsync(from)) is { } status && condition(status),
-                () => $"{what}: not reached. {Evidence.Keep(Local.Folder)}. Last: {JsonSerializer.Serialize(last)}",
-                LookEvery,
-                deadline
-            );
-        }
-        catch (TimeoutException e) when (last is not null && last.Problems.Concat(last.Warnings).Any(IsAboutRows))
-        {
-            Assert.Fail(e.Message); // so that the story gets no second try
-        }
+        await Eventually.MustAsync(
+            async () => (last = await StatusAsync(from)) is { } status && condition(status),
+            () => $"{what}: not reached. {Evidence.Keep(Local.Folder)}. Last: {JsonSerializer.Serialize(last)}",
+            LookEvery,
+            deadline
+        );
         return last!;
-
-        static bool IsAboutRows(RingProblem found) => ProblemKind.Of(found.Problem)?.Page is "rows-differ" or "rows-deleted";
     }
 
     /// <summary>Waits until these nodes, and no others, form a closed ring behind the load balancer.</summary>
@@ -211,10 +200,12 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
         await HealthyAsync();
     }
 
-    internal async Task EndAsync()
+    internal async Task EndAsync(bool hasFailed)
     {
         if (_local is null)
             return; // the story has deleted its own ring
+        if (hasFailed)
+            Evidence.Keep(_local.Folder);
         _isBroken = true;
         await UntilAsync(IsHealthy, "a healthy ring after the story");
         _isBroken = false;

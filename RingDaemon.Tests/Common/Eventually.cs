@@ -38,12 +38,17 @@ internal static class Eventually
         TimeSpan? deadline = null
     ) => IsTrueAsync(() => Task.FromResult(condition()), describe, pause, deadline);
 
-    /// <summary>Waits for rows to arrive, to agree or to vanish. If they do not, an assertion fails, and there is no second try.</summary>
-    public static async Task RowsAsync(Func<Task<bool>> condition, Func<string> describe, TimeSpan? pause = null)
+    /// <summary>Waits for what must happen on any machine, like the healing of a ring. If it does not, an assertion fails, and there is no
+    /// second try.</summary>
+    public static async Task MustAsync(Func<Task<bool>> condition, Func<string> describe, TimeSpan? pause = null, TimeSpan? deadline = null)
     {
-        if (!await BecomesTrueAsync(condition, pause, Deadline))
+        if (!await BecomesTrueAsync(condition, pause, deadline))
             Assert.Fail(describe());
     }
+
+    /// <summary>Waits for rows to arrive, to agree or to vanish. There is no second try.</summary>
+    public static Task RowsAsync(Func<Task<bool>> condition, Func<string> describe, TimeSpan? pause = null) =>
+        MustAsync(condition, describe, pause);
 
     private static async Task<bool> BecomesTrueAsync(Func<Task<bool>> condition, TimeSpan? pause, TimeSpan? deadline)
     {
