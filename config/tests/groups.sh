@@ -5,15 +5,23 @@ log_of() { printf '%s/%s' "$logs" "${1//[^A-Za-z0-9.]/-}"; }
 
 # group NAME PROGRAM ARGUMENTS...   Runs a group to its end; `count` says how it went.
 group() {
-  local log start=$SECONDS code=0 program=$2
+  local log start=$SECONDS code=0 program=$2 allowed=$limit
   log=$(log_of "$1")
   shift 2
+  ((deadline == 0 || SECONDS + limit <= deadline + grace)) || allowed=$((deadline + grace - SECONDS))
   # In a session of its own, because Linux shares the processors between sessions, and each process of a ring has one.
-  env "$mark" TMPDIR="$temporary" setsid --wait timeout --kill-after=20 "$limit" "artifacts/bin/$program/release/$program" \
+  env "$mark" TMPDIR="$temporary" setsid --wait timeout --kill-after=20 "$allowed" "artifacts/bin/$program/release/$program" \
     -noColor -preEnumerateTheories -reporter verbose -ctrf "$log.json" -xml "$log.xml" "$@" >"$log.log" 2>&1 || code=$?
   # The guard of a ring whose test was killed takes it down; it is given the time.
   if ((code == 124 || code == 137)); then sleep 5; fi
   printf '%d %d\n' "$code" $((SECONDS - start)) >"$log.ended"
+}
+
+# was_stopped NAME   True if the time of --overdue has ended a group before its own limit, and none of its tests had failed.
+was_stopped() {
+  local code seconds
+  read -r code seconds <"$(log_of "$1").ended"
+  ((deadline > 0 && (code == 124 || code == 137) && seconds < limit)) && ! grep -qF '[FAIL]' "$(log_of "$1").log"
 }
 
 # is_complete NAME PLANNED   Fails and says why if a group has not run what it should. A runner that is asked to stop can end with 0.
@@ -33,6 +41,14 @@ count() {
   local name=$1 log code seconds line total errors failures left idle
   log=$(log_of "$name")
   read -r code seconds <"$log.ended"
+  if [[ -e $log.unnoted ]]; then
+    printf '%s: its results could not be added to %s.\n' "$name" "$history"
+    failed=$((failed + 1))
+  fi
+  if was_stopped "$name"; then
+    took "$name" "$seconds" 'stopped, because the time was over'
+    return
+  fi
   # The runner's summary: Total: 12, Errors: 0, Failed: 1, Skipped: 2, Not Run: 0, Time: 1.234s
   line=$(grep -E '^ +.*Total: [0-9]+, Errors: ' "$log.log" | tail -n 1 || true)
   if [[ $line =~ Total:\ ([0-9]+),\ Errors:\ ([0-9]+),\ Failed:\ ([0-9]+),\ Skipped:\ ([0-9]+),\ Not\ Run:\ ([0-9]+) ]]; then
@@ -64,22 +80,29 @@ late() {
   jq '[.results.tests[] | select(.status == "failed") | .message
     | if test("\\A(System.AggregateException|\\w+ fixture type )") then [scan("\n---- (.*)")[]] else [split("\n")[0]] end
     | select(length > 0 and all(test("^(System.TimeoutException|\\S+TaskCanceledException .*HttpClient.Timeout"
-      + "|\\S+DatabaseUnavailableException .*did not answer within|\\S+LocalRingException .* after [0-9]+ s)")))] | length' \
+      + "|\\S+DatabaseUnavailableException .*did not answer within|\\S+LocalRingException : The ring is not complete after)")))] | length' \
     "$(log_of "$1").json" 2>/dev/null || printf '0\n'
 }
 
 # Runs the failed stories of a group once more, on new rings.
 again() {
-  local name=$1 program=$2 second="$1, once more" test first methods=() filter=() failures
+  local name=$1 program=$2 second="$1, once more" test first methods=() filter=() failures repeated
   first=$(log_of "$name").json
   mapfile -t failures < <(jq -r '.results.tests[] | select(.status == "failed") | .name' "$first" 2>/dev/null)
   # Many failures have one cause, and it is no accident.
   ((${#failures[@]} > 0 && ${#failures[@]} <= 20)) || return 0
+  repeated=$(flaky_before "$name")
+  if [[ -n $repeated ]]; then
+    printf 'No second run, because %s has a flake of these tests. Mend the cause:\n%s\n' "$history" "$repeated"
+    return
+  fi
+  fits 0 || return 0
   while read -r test; do methods+=(-method "$test"); done \
     < <(jq -r '.results.tests[] | select(.status == "failed") | "\(.extra.type).\(.extra.method)"' "$first" | sort -u)
   [[ $long == yes ]] || filter=(-trait- Run=all)
   group "$second" "$program" "${methods[@]}" "${filter[@]}"
   sweep "$mark"
+  [[ ! -s $(log_of "$second").json ]] || note_history "$name" "$second"
   took "$second" "$(cut -d ' ' -f 2 "$(log_of "$second").ended")" "$((${#methods[@]} / 2)) tests"
   for test in "${failures[@]}"; do
     jq -e --arg name "$test" 'any(.results.tests[]; .name == $name and .status == "passed")' \

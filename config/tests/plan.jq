@@ -1,27 +1,19 @@
 # Chooses the tests of a run and divides them into groups, each for one process. The result is the queue of scripts/test.
 #
 # Input: all tests, as xUnit lists them. $only: a part, a pattern or "".
-# $run: normal, slow (what normal leaves out), full (both), fast, all, promises or pattern.
-# $page: the text of docs/start/guarantees.md. $costs: costs.json in a list. Further arguments: the names of the parts.
+# $run: normal, slow (what normal leaves out), full (both), fast, all, promises, overdue or pattern.
+# $page: the text of docs/start/guarantees.md. $costs, $history: costs.json and history.json, each in a list.
+# Further arguments: the names of the parts.
 
-# A process needs up to a minute to start its servers and compile its code, so groups are large. An interrupted run loses two of them.
-def seconds_of_group: 500;
+include "tests";
 
-def has_trait($name): .Traits[$name] != null;
-def folder: .Class | split(".")[3];
-def program: .Class | split(".")[1:3] | join(".");
-def is_story: folder == "Cluster";
-def is_long: has_trait("Run") or has_trait("Needs");
-def name: "\(.Class).\(.Method)";
-def cost: $costs[0][if is_long then "\(.Class) (long)" else name end];
+# A process needs up to a minute to start its servers and compile its code, so groups are large. --overdue needs small ones to fill its time.
+def seconds_of_group: if $run == "overdue" then 120 else 500 end;
+def seconds_to_start: 20;
 
-def find_part:
-  if .Traits.Part == ["upgrades"] then "upgrades"
-  elif has_trait("Needs") then "idle"
-  elif has_trait("Part") then .Traits.Part[0] | if IN($ARGS.positional[]) then . else error("There is no part named \(.).") end
-  elif program == "BoardWeb.Tests" then "board"
-  else {Cluster: "rings", Machines: "machines", Containers: "containers", Versions: "versions", Aws: "aws"}[folder] // "daemon"
-  end;
+def cost: if is_long then null else $costs[0][name] end;
+def past: $history[0][entry] // {};
+def checked_part: find_part | if IN($ARGS.positional[]) then . else error("There is no part named \(.).") end;
 
 def threads: if $run != "pattern" and (.part | IN("daemon", "aws")) then 4 else 1 end;
 
@@ -35,6 +27,7 @@ def is_chosen($promised):
   if $run == "all" then $only == "" or .part == $only
   elif $run == "pattern" then name | ascii_downcase | contains($only | ascii_downcase)
   elif $run == "promises" then $promised[.Method]
+  elif $run == "overdue" then is_long
   elif is_long or (is_story or (.part | IN("board", "daemon")) | not) then false
   elif $run == "fast" then is_story | not
   else $run == "full" or can_wait($promised) == ($run == "slow")
@@ -47,20 +40,46 @@ def kind:
   elif $run == "slow" then "slow, \(.part)"
   elif runs_alone or (is_story | not) then .part
   elif $run == "normal" then (if .part == "networks" or (.Class | contains(".MySql")) then "further rings" else "one ring" end)
-  else (if $run == "all" then .part else "rings" end) + (if .Class | contains(".MySql") then ", MySQL" else ", MariaDB" end)
+  else (if $run | IN("all", "overdue") then .part else "rings" end) + (if .Class | contains(".MySql") then ", MySQL" else ", MariaDB" end)
   end;
 
-# A test without a record gets a guess.
-def seconds:
-  if .part == "histories" then 1200
-  else cost // (if runs_alone or is_story then 40 elif is_long then 5 else 0.07 end)
+def guessed_seconds:
+  if .part == "histories" then 120
+  elif .part | IN("upgrades", "machines", "containers", "versions") then (if .Class | endswith("Tests") then 5 else 300 end)
+  elif runs_alone or is_story then 40
+  elif is_long then 2
+  else 0.07
   end;
+
+# $sizes: the number of long tests of each entry.
+def seconds($sizes):
+  if .part == "histories" and $run != "overdue" then 1200
+  elif is_long and past.seconds then past.seconds / $sizes[entry]
+  else cost // guessed_seconds
+  end;
+
+# Gives the tests of each entry a rank: failed, never passed, and then by the time of the last pass. A class with a new guarantee has never
+# passed. Among equals, guarantees and upgrades go first. Of two twins for the engines, one waits for all others, so they take turns.
+def rank($promised):
+  group_by(entry)
+  | map(
+      (.[0] | past) as $past
+      | (map(.Method | select($promised[.])) | unique) as $guarantees
+      | {
+          tests: .,
+          twins: (.[0] | entry | sub("\\.(MariaDb|MySql)"; ".")),
+          age: (if $past.failed then "" elif $past.passed and all($guarantees[]; $past.guarantees[.]) then $past.passed else "0" end),
+          waits: ($guarantees == [] and .[0].part != "upgrades")
+        }
+    )
+  | group_by([.age, .twins])
+  | map(sort_by(.waits) | to_entries[] | [.value.age, .key, .value.waits] as $rank | .value.tests[] | .rank = $rank);
 
 # Cuts tests into lists of about equal cost. Classes stay whole, and in the order of their names: neighbours share fixtures and code.
 def cut:
   (map(.seconds) | add + 1) as $total
   | ($total / seconds_of_group | ceil) as $count
-  | [foreach group_by(.Class)[] as $tests ({after: 0};
+  | [foreach group_by(if $run == "overdue" then entry else .Class end)[] as $tests ({after: 0};
       {tests: $tests, before: .after, after: (.after + ($tests | map(.seconds) | add))})]
   | group_by((.before + .after) / 2 * $count / $total | floor)
   | map(map(.tests[]));
@@ -68,9 +87,12 @@ def cut:
 def filter:
   if $run == "pattern" then ["-method", "*\($only)*"]
   elif $run == "promises" then map(name) | unique | map("-method", .)
-  else (if $run | IN("normal", "slow") then map(name) | unique | map("-method", .) else map(.Class) | unique | map("-class", .) end)
+  else (if $run | IN("all", "fast") then map(.Class) | unique | map("-class", .) else map(name) | unique | map("-method", .) end)
     + [(if .[0] | has_trait("Needs") then "-trait" else "-trait-" end), "Needs=idle machine"]
-    + (if $run == "all" then [] else ["-trait-", "Run=all"] end)
+    + (if $run != "overdue" then (if $run == "all" then [] else ["-trait-", "Run=all"] end)
+      elif (.[0] | has_trait("Needs")) or .[0].part == "histories" then []
+      else ["-trait", "Run=all"]
+      end)
   end;
 
 # Some stories have rings of their own. A group runs one story at a time, or the machine would have five rings.
@@ -81,26 +103,36 @@ def options:
   end;
 
 # How many groups may run while this one does. With more than two rings at a time, servers miss their deadlines.
-def width: if $run == "pattern" or runs_alone then 1 elif $run | IN("all", "promises") then 2 else 3 end;
+def width: if $run == "pattern" or runs_alone then 1 elif $run | IN("all", "promises", "overdue") then 2 else 3 end;
 
-($page | INDEX(split("`")[]; .)) as $promised
-| map(.part = find_part | select(is_chosen($promised)) | .seconds = seconds / threads)
-| group_by(kind)
+promised_by($page) as $promised
+| (map(select(is_long)) | group_by(entry) | INDEX(.[0] | entry) | map_values(length)) as $sizes
+| map(.part = checked_part | select(is_chosen($promised)) | .seconds = seconds($sizes) / threads)
+| (if $run == "overdue" then rank($promised) else . end)
+| group_by([.rank, kind])
 | map(
     (if $run == "pattern" or ($run == "normal" and (.[0] | is_story)) then [.] else cut end)
     | length as $count
     | to_entries[]
     | (if $count > 1 then " \(.key + 1) of \($count)" else "" end) as $number
     | .value
+    | (map(entry) | unique) as $entries
     | {
-        name: ((.[0] | kind) + $number),
+        name: (
+          if $run != "overdue" then (.[0] | kind) + $number
+          else ($entries[0] | sub("^Connect\\.\\w+\\.Tests\\."; "")) + (if $entries[1] then " and \($entries | length - 1) more" else "" end)
+          end
+        ),
         program: (.[0] | program),
+        part: .[0].part,
         stories: ($run != "pattern" and (.[0] | is_story)),
         width: (.[0] | width),
-        seconds: (map(.seconds) | add),
+        rank: .[0].rank,
+        seconds: (map(.seconds) | add + seconds_to_start | ceil),
         arguments: (filter + (.[0] | options)),
-        tests: map(.DisplayName)
+        tests: map(.DisplayName),
+        ids: map(.ID)
       }
   )
 # The chain on one ring cannot be divided, so it must not start late.
-| sort_by(-.width, .name != "one ring", -.seconds)
+| sort_by(.rank, -.width, .name != "one ring", -.seconds)

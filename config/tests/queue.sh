@@ -16,69 +16,48 @@ all_tests() {
 }
 
 plan() {
-  all_tests | jq --arg run "$run" --arg only "$only" --rawfile page docs/start/guarantees.md --slurpfile costs config/tests/costs.json \
-    --from-file config/tests/plan.jq --args "${parts[@]}"
+  all_tests | jq -L config/tests --arg run "$run" --arg only "$only" --rawfile page docs/start/guarantees.md \
+    --slurpfile costs config/tests/costs.json --slurpfile history "$history" --from-file config/tests/plan.jq --args "${parts[@]}"
 }
 
 record_costs() {
   local tests costs
   tests=$(all_tests)
-  costs=$(jq --null-input --sort-keys --slurpfile costs config/tests/costs.json --slurpfile tests <(printf %s "$tests") \
+  costs=$(jq -L config/tests --null-input --sort-keys --slurpfile costs config/tests/costs.json --slurpfile tests <(printf %s "$tests") \
     --from-file config/tests/record.jq "$logs"/*.json)
   printf '%s\n' "$costs" >config/tests/costs.json
 }
 
-# Prints the commit if the checkout has no other changes.
-clean_commit() { [[ -z $(git status --porcelain 2>&1) ]] && git rev-parse HEAD 2>/dev/null; }
-
-# resume NAME PROGRAM ARGUMENTS...   Takes a group's result from an earlier run of this commit, or runs it and keeps the result if it passes.
-resume() {
-  local log kept
-  log=$(log_of "$1")
-  # Variables like CONNECT_MYSQL_PREFIX and CONNECT_HISTORY_SECONDS change what is tested.
-  kept=$results/$({ printf '%s\n' "$@" && env | sed -n '/^CONNECT_TEST_LIMIT=/d; /^CONNECT_/p' | sort; } | sha256sum | cut -c1-16)
-  if [[ $fresh == no && -d $kept ]]; then
-    cp -- "$kept"/* "$logs"
-    printf '%s: passed in an earlier run of this commit\n' "$1"
-    return
-  fi
-  rm -rf -- "$kept"
-  group "$@"
-  if [[ $(<"$log.ended") != '0 '* ]] || ! is_complete "$1" "$planned"; then
-    # The run may be stopped before its summary, and the next one deletes the logs.
-    cp -- "$log.log" "$results/failed-$(date +%s)-${log##*/}.log"
-    printf '%s: FAILED; a copy of its log is in %s\n' "$1" "$results"
-    return
-  fi
-  printf '%s: passed\n' "$1"
-  [[ $(clean_commit) == "${results##*/}" ]] || return 0
-  # Tests that lacked a tool or root get another chance. Those that ask for one of these variables get it when that is set.
-  (($(jq '[.results.tests[] | select(.status == "skipped")] | length' "$log.json") \
-    <= $(grep -A 1 -F '[SKIP]' "$log.log" | grep -cE 'CONNECT_(FORUM_SAMPLES|IMPORT_MAILS)' || true))) || return 0
-  mkdir "$kept.$$"
-  cp -- "$log".{log,json,ended} "$kept.$$"
-  mv -T -- "$kept.$$" "$kept"
-}
-
 # run_queue PLAN   Starts each group as soon as there is room for it, and notes it in $groups, $sizes and, with whole rings, $stories.
+# With a $deadline, it leaves out the groups that would not end in time, and notes in $too_long those that need more than a whole run.
 run_queue() {
-  local entries entry name program has_rings width planned arguments
-  mapfile -t entries < <(jq -r '.[] | [.name, .program, .stories, .width, (.tests | length), .arguments[]] | @tsv' <<<"$1")
+  local entries entry name program part has_rings width seconds planned ids arguments running=1 available=$((deadline - SECONDS))
+  mapfile -t entries < <(jq -r '.[]
+    | [.name, .program, .part, .stories, .width, .seconds, (.tests | length), (.ids | join(" ")), .arguments[]] | @tsv' <<<"$1")
   for entry in "${entries[@]}"; do
-    IFS=$'\t' read -r name program has_rings width planned entry <<<"$entry"
+    IFS=$'\t' read -r name program part has_rings width seconds planned ids entry <<<"$entry"
     IFS=$'\t' read -r -a arguments <<<"$entry"
-    while (($(jobs -rp | wc -l) >= width)); do wait -n || true; done
+    ((deadline == 0 || seconds <= available)) || too_long+=("$name: about $(((seconds + 59) / 60)) minutes")
+    fits "$seconds" || continue
+    while (($(jobs -rp | wc -l) >= (width < running ? width : running))); do wait -n || true; done
+    fits "$seconds" || continue
+    running=$width
     groups+=("$name") sizes+=("$planned")
     [[ $has_rings == false ]] || stories+=("$name")
-    run_entry "$name" "$program" "${arguments[@]}" &
+    printf '%s\n' "$ids" >"$(log_of "$name").ids"
+    run_entry "$part" "$name" "$program" "${arguments[@]}" &
   done
   wait
 }
 
+fits() { ((deadline == 0 || SECONDS + $1 <= deadline)); }
+
 run_entry() {
-  if [[ $1 == histories* ]]; then
+  if [[ $1 == histories && $run != pattern ]]; then
     export DOTNET_TC_CallCountThreshold=1E # they run long enough to profit from optimized code
     limit=$((limit + ${CONNECT_HISTORY_SECONDS:-0}))
   fi
-  if [[ -n $results ]]; then resume "$@"; else group "$@"; fi
+  shift
+  group "$@"
+  [[ $long == no && $run != pattern ]] || note_history "$1"
 }

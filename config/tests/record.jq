@@ -1,13 +1,15 @@
-# Renews costs.json. It has the mean seconds of a case for each test method that needs half a second or more, and for the long tests of
-# each class. plan.jq leaves such methods to --full, and orders and balances the groups by these figures.
+# Renews costs.json. It has the mean seconds of a case for each test method that needs half a second or more. plan.jq leaves such methods
+# to --full, and orders and balances the groups by these figures. The figures of long tests are in history.json.
 #
 # Input: the reports of a run (CTRF). $costs: costs.json in a list. $tests: all tests, as xUnit lists them, in a list.
 
-def key($class; $method; $traits): $class + (if $traits.Run or $traits.Needs then " (long)" else ".\($method)" end);
+include "tests";
 
-($tests[0] | INDEX(key(.Class; .Method; .Traits))) as $existing
-| [inputs.results.tests[] | select(.status == "passed") | {key: key(.extra.type; .extra.method; .extra.traits), duration}]
+($tests[0] | map(select(is_long | not))) as $usual
+| ($usual | INDEX(name)) as $existing
+| ($usual | INDEX(.ID)) as $by_id
+| [inputs.results.tests[] | select(.status == "passed") | {key: ($by_id[.extra.id] | values | name), duration}]
 | group_by(.key)
 | map({key: .[0].key, value: (map(.duration) | add / length / 100 | round / 10)})
 | $costs[0] + from_entries
-| with_entries(select($existing[.key] and (.value >= 0.5 or (.key | endswith("(long)")))))
+| with_entries(select($existing[.key] and .value >= 0.5))
