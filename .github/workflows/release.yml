@@ -15,6 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # scripts/release asks when the last release was made
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:

@@ -81,8 +81,8 @@ public sealed class TestQueueTests : IDisposable
     {
         Add("A", "Slow", """{"seconds": 1}""");
 
-        // The time is over two seconds after the group has begun.
-        var output = await RunAsync("echo Slow hangs >outcomes; sed -i 's/allowed=$((.*/allowed=2/' config/tests/groups.sh; overdue 10", 0);
+        // The time is over two seconds after the group has begun. The run fails, because no other test has passed.
+        var output = await RunAsync("echo Slow hangs >outcomes; sed -i 's/allowed=$((.*/allowed=2/' config/tests/groups.sh; overdue 10", 1);
 
         Assert.Contains("stopped, because the time was over", output, StringComparison.Ordinal);
         Assert.Equal(["seconds"], Entry("A").Select(field => field.Key));
@@ -100,6 +100,16 @@ public sealed class TestQueueTests : IDisposable
 
         Assert.Equal("Promised", Ran);
         Assert.Equal(["failed"], Entry("A").Select(field => field.Key));
+    }
+
+    [Fact]
+    public async Task A_skipped_test_has_not_passed()
+    {
+        Add("A", "Promised", """{"failed": "2026-12-03T00:00:00Z", "seconds": 130}""");
+
+        await RunAsync("echo Promised skipped >outcomes; overdue 10", exitCode: 1);
+
+        Assert.Equal(_history[$"{Stories}A"]!.ToJsonString(), Entry("A").ToJsonString());
     }
 
     [Fact]
@@ -144,12 +154,10 @@ public sealed class TestQueueTests : IDisposable
     /// <summary>Adds a class with one story. It needs an idle machine, so that the groups run one after the other.</summary>
     private void Add(string name, string method, string? past = null)
     {
-        var id = $"{Stories}{name}.{method}";
         _tests.Add(
             new
             {
-                ID = id,
-                DisplayName = id,
+                DisplayName = $"{Stories}{name}.{method}",
                 Class = Stories + name,
                 Method = method,
                 Traits = JsonNode.Parse("""{"Needs": ["idle machine"]}"""),

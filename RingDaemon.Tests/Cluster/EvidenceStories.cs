@@ -9,6 +9,7 @@ public sealed partial class EvidenceStories(MariaDbRing ring)
     [Fact]
     public async Task A_state_that_the_ring_does_not_reach_fails_an_assertion_and_leaves_logs_and_process_lists()
     {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "Only root is the superuser of the servers.");
         await ring.BeginAsync();
 
         var failure = await Assert.ThrowsAsync<FailException>(() => ring.UntilAsync(_ => false, "a state", TimeSpan.Zero));

@@ -8,21 +8,20 @@ group() {
   local log start=$SECONDS code=0 program=$2 allowed=$limit
   log=$(log_of "$1")
   shift 2
+  rm -f -- "$log".{json,stopped}
   ((deadline == 0 || SECONDS + limit <= deadline + grace)) || allowed=$((deadline + grace - SECONDS))
   # In a session of its own, because Linux shares the processors between sessions, and each process of a ring has one.
   env "$mark" TMPDIR="$temporary" setsid --wait timeout --kill-after=20 "$allowed" "artifacts/bin/$program/release/$program" \
     -noColor -preEnumerateTheories -reporter verbose -ctrf "$log.json" -xml "$log.xml" "$@" >"$log.log" 2>&1 || code=$?
+  # It has used all its time, and that was less than its limit.
+  if ((code != 0 && allowed < limit && SECONDS - start >= allowed)); then touch "$log.stopped"; fi
   # The guard of a ring whose test was killed takes it down; it is given the time.
   if ((code == 124 || code == 137)); then sleep 5; fi
   printf '%d %d\n' "$code" $((SECONDS - start)) >"$log.ended"
 }
 
 # was_stopped NAME   True if the time of --overdue has ended a group before its own limit, and none of its tests had failed.
-was_stopped() {
-  local code seconds
-  read -r code seconds <"$(log_of "$1").ended"
-  ((deadline > 0 && (code == 124 || code == 137) && seconds < limit)) && ! grep -qF '[FAIL]' "$(log_of "$1").log"
-}
+was_stopped() { [[ -e $(log_of "$1").stopped ]] && ! grep -qF '[FAIL]' "$(log_of "$1").log"; }
 
 # is_complete NAME PLANNED   Fails and says why if a group has not run what it should. A runner that is asked to stop can end with 0.
 is_complete() {
@@ -69,7 +68,7 @@ count() {
     took "$name" "$seconds" "$((total - failures - left - idle)) passed, $((failures + errors)) failed, $left skipped"
   else
     tail -n 40 "$log.log"
-    if ((code == 124 || code == 137)); then printf 'It did not end within %s s; its log: %s.log\n' "$limit" "$log"; fi
+    if ((code == 124 || code == 137)); then printf 'It was killed after %s s; its log: %s.log\n' "$seconds" "$log"; fi
     took "$name" "$seconds" "FAILED with code $code and without a summary"
     failed=$((failed + 1))
   fi

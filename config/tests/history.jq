@@ -2,7 +2,7 @@
 #
 # Input: the group's report (CTRF), followed by that of its second run. There is none if the group has not ended by itself.
 # $history: history.json in a list. $tests: all tests, as xUnit lists them, in a list.
-# $ids: those of the group's tests, as a text. $page: the text of docs/start/guarantees.md. $run: as in plan.jq. $now: when the run began.
+# $keys: those of the group's tests, as a text. $page: the text of docs/start/guarantees.md. $run: as in plan.jq. $now: when the run began.
 # $ending: "reported", "stopped" by the end of --overdue after $seconds, or "broken" for a reason that no test reports.
 
 include "tests";
@@ -12,32 +12,37 @@ def has_failed: .status == "failed";
 # These tests last as long as a variable says, and --overdue needs to know the length of its own short form.
 def has_known_length: $run == "overdue" or (find_part != "histories" and (.Class | endswith("DrillStories") | not));
 
-[inputs.results.tests | map(select(.status | IN("passed", "failed", "skipped")))] as [$first, $second]
+def by_key: . // [] | map(select(.status | IN("passed", "failed", "skipped"))) | group_by(listed | key) | INDEX(.[0] | listed | key);
+
+[inputs.results.tests] as [$first, $second]
 | promised_by($page) as $promised
-| INDEX($ids | scan("\\S+"); .) as $is_planned
-| ($first // [] | group_by(.extra.id) | INDEX(.[0].extra.id)) as $before
-| ($before + ($second // [] | group_by(.extra.id) | INDEX(.[0].extra.id))) as $results
+| INDEX($keys | scan("\\S+"); .) as $is_planned
+| ($first | by_key) as $before
+| ($before + ($second | by_key)) as $results
 | $tests[0]
-| map(.results = ($results[.ID] // []) | .has_passed = (.results != [] and all(.results[]; .status == "passed")))
-| map(select(.has_passed and any($before[.ID][]?; has_failed))) as $flaky
-| (map(select(is_long)) | group_by(entry) | map(select(any($is_planned[.ID])))) as $entries
+| group_by(key)
+| map(
+    length as $cases
+    | .[0]
+    | .results = ($results[key] // [])
+    | .has_run = (.results | length >= $cases)
+    | .has_passed = (.has_run and all(.results[]; .status == "passed"))
+  )
+| map(select(.has_passed and any($before[key][]?; has_failed))) as $flaky
+| (map(select(is_long)) | group_by(entry) | map(select(any($is_planned[key])))) as $entries
 | reduce $entries[] as $long ($history[0];
     .[$long[0] | entry] |= (
-      if $ending == "stopped" then .seconds = ([.seconds, 2 * $seconds / ($entries | length) | values | ceil] | max)
-      elif $ending == "broken" or any($long[].results[]; has_failed) then .failed = $now
-      elif any($long[]; .results == []) then .
-      else
-        del(.failed, .skipped)
-        | .passed = $now
-        | if $long[0] | has_known_length then .seconds = ([$long[].results[].duration] | add / 1000 | ceil) else . end
-        | ($long | map(select(.has_passed | not)) | length) as $skipped
-        | if $skipped > 0 then .skipped = $skipped else . end
-      end
-      | reduce ($long | map(select($promised[.Method])) | group_by(.Method)[]) as $cases (.;
-          if $ending == "reported" and all($cases[]; .has_passed) then .guarantees[$cases[0].Method] = $now
-          elif any($cases[].results[]; has_failed) then del(.guarantees[$cases[0].Method])
-          else .
-          end)
+      ($long | map(.results[].status)) as $states
+      | if $ending == "stopped" then .seconds = ([.seconds, 2 * $seconds / ($entries | length) | values | ceil] | max)
+        elif $ending == "broken" or any($states[]; . == "failed") then .failed = $now
+        elif any($long[]; .has_run | not) or all($states[]; . == "skipped") then .
+        elif any($states[]; . == "skipped") then del(.failed) | .passed = $now | .skipped = ($states - ["passed"] | length)
+        else
+          del(.failed, .skipped)
+          | .passed = $now
+          | if $long[0] | has_known_length then .seconds = ([$long[].results[].duration] | add / 1000 | ceil) else . end
+        end
+      | reduce ($long[] | select($promised[.Method] and .has_passed)) as $test (.; .guarantees[$test.Method] = $now)
     )
   )
 | reduce $flaky[] as $test (.; .[$test | entry].flakes[$test.Method] = $now)

@@ -18,7 +18,7 @@ note_history() {
   (
     flock 9
     renewed=$(jq -L config/tests --null-input --raw-output --slurpfile history "$history" --slurpfile tests <(all_tests) \
-      --rawfile ids "$log.ids" --rawfile page docs/start/guarantees.md --arg run "$run" --arg now "$now" --arg ending "$ending" \
+      --rawfile keys "$log.keys" --rawfile page docs/start/guarantees.md --arg run "$run" --arg now "$now" --arg ending "$ending" \
       --argjson seconds "$seconds" --from-file config/tests/history.jq "${reports[@]}") || exit
     printf '%s\n' "$renewed" >"$history.new"
     mv -- "$history.new" "$history"
@@ -27,7 +27,7 @@ note_history() {
 
 # flaky_before NAME   Names the failed tests of a group that have been flaky before.
 flaky_before() {
-  jq -L config/tests -r --slurpfile history "$history" --slurpfile tests <(all_tests) 'include "tests";
-    INDEX(.results.tests[] | select(.status == "failed"); .extra.id) as $failed
-    | $tests[0][] | select($failed[.ID] and $history[0][entry].flakes[.Method]) | name' "$(log_of "$1").json" | sort -u
+  jq -L config/tests -r --slurpfile history "$history" 'include "tests";
+    .results.tests[] | select(.status == "failed") | listed | select($history[0][entry].flakes[.Method]) | name' \
+    "$(log_of "$1").json" | sort -u
 }

@@ -7,7 +7,8 @@
 
 include "tests";
 
-# A process needs up to a minute to start its servers and compile its code, so groups are large. --overdue needs small ones to fill its time.
+# A process needs up to a minute to start its servers and compile its code, so groups are large.
+# --overdue needs small ones to fill its time.
 def seconds_of_group: if $run == "overdue" then 120 else 500 end;
 def seconds_to_start: 20;
 
@@ -120,7 +121,9 @@ promised_by($page) as $promised
     | {
         name: (
           if $run != "overdue" then (.[0] | kind) + $number
-          else ($entries[0] | sub("^Connect\\.\\w+\\.Tests\\."; "")) + (if $entries[1] then " and \($entries | length - 1) more" else "" end)
+          else
+            ($entries[0] | sub("^Connect\\.\\w+\\.Tests\\."; ""))
+            + (if $entries[1] then " and \($entries | length - 1) more" else "" end)
           end
         ),
         program: (.[0] | program),
@@ -131,7 +134,7 @@ promised_by($page) as $promised
         seconds: (map(.seconds) | add + seconds_to_start | ceil),
         arguments: (filter + (.[0] | options)),
         tests: map(.DisplayName),
-        ids: map(.ID)
+        keys: (map(key) | unique)
       }
   )
 # The chain on one ring cannot be divided, so it must not start late.

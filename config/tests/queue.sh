@@ -31,11 +31,11 @@ record_costs() {
 # run_queue PLAN   Starts each group as soon as there is room for it, and notes it in $groups, $sizes and, with whole rings, $stories.
 # With a $deadline, it leaves out the groups that would not end in time, and notes in $too_long those that need more than a whole run.
 run_queue() {
-  local entries entry name program part has_rings width seconds planned ids arguments running=1 available=$((deadline - SECONDS))
+  local entries entry name program part has_rings width seconds planned keys arguments running=1 available=$((deadline - SECONDS))
   mapfile -t entries < <(jq -r '.[]
-    | [.name, .program, .part, .stories, .width, .seconds, (.tests | length), (.ids | join(" ")), .arguments[]] | @tsv' <<<"$1")
+    | [.name, .program, .part, .stories, .width, .seconds, (.tests | length), (.keys | join(" ")), .arguments[]] | @tsv' <<<"$1")
   for entry in "${entries[@]}"; do
-    IFS=$'\t' read -r name program part has_rings width seconds planned ids entry <<<"$entry"
+    IFS=$'\t' read -r name program part has_rings width seconds planned keys entry <<<"$entry"
     IFS=$'\t' read -r -a arguments <<<"$entry"
     ((deadline == 0 || seconds <= available)) || too_long+=("$name: about $(((seconds + 59) / 60)) minutes")
     fits "$seconds" || continue
@@ -44,7 +44,7 @@ run_queue() {
     running=$width
     groups+=("$name") sizes+=("$planned")
     [[ $has_rings == false ]] || stories+=("$name")
-    printf '%s\n' "$ids" >"$(log_of "$name").ids"
+    printf '%s\n' "$keys" >"$(log_of "$name").keys"
     run_entry "$part" "$name" "$program" "${arguments[@]}" &
   done
   wait
@@ -57,6 +57,8 @@ run_entry() {
     export DOTNET_TC_CallCountThreshold=1E # they run long enough to profit from optimized code
     limit=$((limit + ${CONNECT_HISTORY_SECONDS:-0}))
   fi
+  # Otherwise a test that hangs would only ever be stopped, and never fail.
+  [[ $run != overdue || -n ${CONNECT_TEST_LIMIT-} ]] || limit=$((600 + 4 * seconds))
   shift
   group "$@"
   [[ $long == no && $run != pattern ]] || note_history "$1"

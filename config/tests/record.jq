@@ -5,10 +5,8 @@
 
 include "tests";
 
-($tests[0] | map(select(is_long | not))) as $usual
-| ($usual | INDEX(name)) as $existing
-| ($usual | INDEX(.ID)) as $by_id
-| [inputs.results.tests[] | select(.status == "passed") | {key: ($by_id[.extra.id] | values | name), duration}]
+($tests[0] | map(select(is_long | not)) | INDEX(name)) as $existing
+| [inputs.results.tests[] | select(.status == "passed") | {key: (listed | select(is_long | not) | name), duration}]
 | group_by(.key)
 | map({key: .[0].key, value: (map(.duration) | add / length / 100 | round / 10)})
 | $costs[0] + from_entries

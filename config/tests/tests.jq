@@ -1,4 +1,4 @@
-# What plan.jq and history.jq know about a test, as xUnit lists it.
+# What the other files of this folder know about a test, as xUnit lists it.
 
 def has_trait($name): .Traits[$name] != null;
 def folder: .Class | split(".")[3];
@@ -8,6 +8,12 @@ def name: "\(.Class).\(.Method)";
 
 # No run of CI has these tests.
 def is_long: has_trait("Run") or has_trait("Needs") or .Traits.Part == ["histories"];
+
+# The long cases of a method, or its other ones. Lists and reports have no id in common.
+def key: name + (if is_long then ":long" else "" end);
+
+# A result of a report (CTRF) in the form of a list.
+def listed: {Class: .extra.type, Method: .extra.method, Traits: .extra.traits};
 
 def find_part:
   if .Traits.Part == ["upgrades"] then "upgrades"

@@ -2,7 +2,11 @@
 #
 # Input: history.json. $page: the text of docs/start/guarantees.md. $since: a time like those in the file.
 
-[.[].guarantees // {} | to_entries[] | select(.value > $since) | .key] as $passed
+# One engine is enough, unless the class of the other one has failed.
+def twins: sub("\\.(MariaDb|MySql)"; ".");
+
+INDEX(to_entries[] | select(.value.failed) | .key | twins; .) as $failed
+| [to_entries[] | select($failed[.key | twins] | not) | .value.guarantees // {} | to_entries[] | select(.value > $since) | .key] as $passed
 | [$page | scan("`(\\w+)` \\| (?:long|idle machine|other release) \\|")[]]
 | unique - $passed
 | .[]
