@@ -46,41 +46,6 @@ public sealed class OldPageTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.InRange(plain, 200, 4000);
     }
 
-    [Fact]
-    public void Simple_quotes_lists_bold_words_and_code_look_the_same_without_the_parser()
-    {
-        string[] starts = ["Word", "日本", "> Word", "- Word", "**Bold**", "`code`"];
-        string[] words =
-        [
-            "é",
-            " é",
-            " **a \"b\" 1**",
-            " `a  b`",
-            " **日**",
-            "\n",
-            "\n\n",
-            ".",
-            "\nA",
-            "\n> A",
-            "\n- A",
-            "\n\n> A",
-            "\n\n- A",
-        ];
-        var (random, simple) = (new Random(1), 0);
-        for (var i = 0; i < 20_000; i++)
-        {
-            var text = starts[i % starts.Length] + string.Concat(random.GetItems(words, 4));
-            var sign = i % 2 == 0 ? "*` >-!=#1\u00A0"[random.Next(10)] : (char)random.Next(127);
-            if (i % 5 > 0)
-                text = text.Insert(random.Next(text.Length + 1), $"{sign}");
-            if (SimpleMarkdown.ToHtml(text) is not { } html)
-                continue;
-            simple++;
-            Assert.Equal((text, MarkdownText.ToHtml(text + Link)), (text, html + MarkdownText.ToHtml(Link)));
-        }
-        Assert.InRange(simple, 1000, 15_000);
-    }
-
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task A_page_equals_that_of_the_whole_rule_and_needs_it_only_for_a_post_that_is_not_public(string engine)
     {

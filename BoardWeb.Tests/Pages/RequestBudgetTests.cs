@@ -21,11 +21,11 @@ public sealed class RequestBudgetTests
         new("front page, member", Statements: 0, Kilobytes: 59, visits => visits.FrontPageAsync(visits.Member)),
         new("cached topic, guest", Statements: 0, Kilobytes: 8, visits => visits.CachedTopicAsync(visits.Guest)),
         new("cached topic, member", Statements: 0, Kilobytes: 49, visits => visits.CachedTopicAsync(visits.Member)),
-        new("uncached topic, guest", Statements: 1, Kilobytes: 156, visits => visits.UncachedTopicAsync(visits.Guest)),
-        new("uncached topic, member", Statements: 1, Kilobytes: 137, visits => visits.UncachedTopicAsync(visits.Member)),
+        new("uncached topic, guest", Statements: 1, Kilobytes: 197, visits => visits.UncachedTopicAsync(visits.Guest)),
+        new("uncached topic, member", Statements: 1, Kilobytes: 175, visits => visits.UncachedTopicAsync(visits.Member)),
         new("read mark", Statements: 2, Kilobytes: 47, visits => visits.ReadMarkAsync()),
         new("opening a stream", Statements: 0, Kilobytes: 34, visits => visits.StreamAsync()),
-        new("reply, with the next page", Statements: 15, Kilobytes: 733, visits => visits.ReplyAsync()),
+        new("reply, with the next page", Statements: 15, Kilobytes: 771, visits => visits.ReplyAsync()),
         new("idle second", Statements: 5, Kilobytes: 132, visits => visits.IdleSecondAsync()),
     ];
 

@@ -90,7 +90,7 @@ public sealed partial class MarkdownText
     /// <param name="id">Makes the ids of footnotes unique on a page.</param>
     internal static string Render(Guid id, string body, IReadOnlyDictionary<string, Guid>? people)
     {
-        if ((!HasTooManyDelimiters(body) || PlainParagraphs.Are(body)) && SimpleMarkdown.ToHtml(body) is { } simple)
+        if (SimpleMarkdown.ToHtml(body) is { } simple)
             return simple;
         if (IsTooComplex(body))
             return PlainText(body);
@@ -213,9 +213,9 @@ public sealed partial class MarkdownText
 
     /// <summary>Parsing this text could take seconds. It is shown as it was written.</summary>
     internal static bool IsTooComplex(string body) =>
-        HasTooManyDelimiters(body) || MostCells(body) > MaxCellsPerCharacter * body.Length || DeepLine().IsMatch(body);
-
-    private static bool HasTooManyDelimiters(string body) => body.Length > MaxDelimiters && CountDelimiters(body) > MaxDelimiters;
+        (body.Length > MaxDelimiters && CountDelimiters(body) > MaxDelimiters)
+        || MostCells(body) > MaxCellsPerCharacter * body.Length
+        || DeepLine().IsMatch(body);
 
     /// <summary>The number of cells if all lines with a vertical bar were one table.</summary>
     private static long MostCells(string body)

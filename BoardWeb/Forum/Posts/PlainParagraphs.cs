@@ -7,7 +7,7 @@ namespace Connect.BoardWeb.Forum.Posts;
 public static class PlainParagraphs
 {
     /// <summary>What can mean something within a line. A colon can begin an emoji, and an address has a slash, a colon or "www.".</summary>
-    internal static readonly SearchValues<char> Signs = SearchValues.Create([
+    private static readonly SearchValues<char> Signs = SearchValues.Create([
         .. @"\`*_[]<>&|~:/" + Mentions.AtSigns,
         .. Enumerable.Range(0, 0xA0).Select(c => (char)c).Where(c => char.IsControl(c) && c != '\n'),
     ]);
