@@ -91,6 +91,18 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
     {
         await using var place = await Place.CreateAsync(ring, audience);
         await place.FillAsync();
+        // The audience reads first, and on the same board. So its pages are in the caches and frames when the others come.
+        using var insider = new Reader(ring.B, place.Insider.Session, place.Insider.Token);
+        var shown = new HashSet<string>();
+        foreach (var (pattern, path) in Paths(ring.B, place))
+            if ((await insider.GetAsync(path)).Text.Contains(place.Word, StringComparison.OrdinalIgnoreCase))
+                shown.Add(pattern);
+        // A named person is no moderator.
+        string[] closed = audience == "people" ? ["/moderation", "/moderation/log", "/api/v1/reports"] : [];
+        Assert.Empty((place.IsConversation ? ShownOfConversations : Shown).Except(closed).Except(shown));
+        foreach (var search in place.Searches.Take(3))
+            Assert.Contains($"{place.Reply}", (await insider.GetAsync(search)).Text, StringComparison.Ordinal);
+
         List<Reader> others = [new(ring.B, null, null), place.Outsider];
         if (place.IsConversation)
             others.Add(await place.AdministratorAsync());
@@ -109,15 +121,6 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
                     );
             }
         }
-        var shown = new HashSet<string>();
-        foreach (var (pattern, path) in Paths(ring.A, place))
-            if ((await place.Insider.GetAsync(path)).Text.Contains(place.Word, StringComparison.OrdinalIgnoreCase))
-                shown.Add(pattern);
-        // A named person is no moderator.
-        string[] closed = audience == "people" ? ["/moderation", "/moderation/log", "/api/v1/reports"] : [];
-        Assert.Empty((place.IsConversation ? ShownOfConversations : Shown).Except(closed).Except(shown));
-        foreach (var search in place.Searches.Take(3))
-            Assert.Contains($"{place.Reply}", (await place.Insider.GetAsync(search)).Text, StringComparison.Ordinal);
     }
 
     [Theory]

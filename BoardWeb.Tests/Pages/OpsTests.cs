@@ -271,7 +271,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         );
         Assert.Equal(7 * nodes, page.QuerySelectorAll("[data-points]").Length);
         var files = page.QuerySelectorAll("script[src], link[rel=stylesheet], link[rel=icon]");
-        using var http = node.Client();
+        using var http = node.Client(decompresses: false);
         http.DefaultRequestHeaders.Add("Cookie", $"connect={browser.Cookie("connect")}");
         http.DefaultRequestHeaders.Add("Accept-Encoding", "gzip, br");
         var bytes = 0;

@@ -189,7 +189,7 @@ public sealed class PageTests(MariaDbStage ring)
     [Fact]
     public async Task Stylesheets_have_versioned_addresses_that_browsers_can_cache_forever()
     {
-        using var http = ring.A.Client();
+        using var http = ring.A.Client(decompresses: false);
         var page = await http.GetStringAsync("/");
         var css = Regex.Match(page, "href=\"(/css/board.css\\?v=[^\"]+)\"").Groups[1].Value;
         await AssertCachedAsync(css, true);

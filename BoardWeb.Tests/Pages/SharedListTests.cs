@@ -221,7 +221,7 @@ public sealed class SharedListTests(MariaDbStage ring)
         (await (await request).EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid();
 
     /// <param name="Plain">The same session in a browser that accepts no compression.</param>
-    private sealed record Member(Guid Id, string Name, PlainBrowser Browser, PlainBrowser Plain) : IDisposable
+    internal sealed record Member(Guid Id, string Name, PlainBrowser Browser, PlainBrowser Plain) : IDisposable
     {
         public static async Task<Member> SignUpAsync(MariaDbStage ring)
         {

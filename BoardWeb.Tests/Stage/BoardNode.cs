@@ -1,3 +1,4 @@
+using System.Net;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
@@ -132,13 +133,16 @@ public sealed class BoardNode : IAsyncDisposable
     /// <param name="token">The API token, or null.</param>
     /// <param name="retries">False for tests that expect a 503 (<see cref="RetryHandler"/>).</param>
     /// <param name="address">The client's address; null for a new one.</param>
-    public HttpClient Client(string? token = null, bool retries = true, string? address = null)
+    /// <param name="decompresses">It asks for gzip, as browsers do, and so gets pages from shared frames (docs/adr/0044). False for tests
+    /// that choose the encoding, or need the pages from the views.</param>
+    public HttpClient Client(string? token = null, bool retries = true, string? address = null, bool decompresses = true)
     {
         var sockets = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
+            AutomaticDecompression = decompresses ? DecompressionMethods.GZip : DecompressionMethods.None,
             // After the default of 1 s it would send the body, and could see a closed connection instead of the answer.
             Expect100ContinueTimeout = TimeSpan.FromMinutes(1),
         }.WrapSocketErrors();

@@ -65,7 +65,7 @@ internal sealed class MeteredBoard : IAsyncDisposable
     /// <summary>A client whose requests are counted. Its own work is not.</summary>
     public HttpClient Client()
     {
-        var http = Node.Client();
+        var http = Node.Client(decompresses: false);
         http.DefaultRequestHeaders.Add("traceparent", _sql.Activity.Id);
         return http;
     }

@@ -260,7 +260,7 @@ public sealed class GuestPageCacheTests(MariaDbStage ring)
     private static async Task<JsonElement> ReadJsonAsync(HttpResponseMessage answer) =>
         await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>();
 
-    private HttpClient Guest(BoardNode? node = null) => (node ?? ring.A).Client();
+    private HttpClient Guest(BoardNode? node = null) => (node ?? ring.A).Client(decompresses: false);
 
     private static async Task<(string Text, HttpResponseMessage Answer, long Bytes)> ReadAsync(
         HttpClient guest,

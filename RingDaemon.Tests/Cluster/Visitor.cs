@@ -9,7 +9,14 @@ internal sealed partial class Visitor : IDisposable
 {
     public const string Password = "four words are enough";
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, CookieContainer = new() }.WrapSocketErrors());
+    private readonly HttpClient _http = new(
+        new SocketsHttpHandler
+        {
+            UseProxy = false,
+            CookieContainer = new(),
+            AutomaticDecompression = DecompressionMethods.GZip,
+        }.WrapSocketErrors()
+    );
     private string _name = "";
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

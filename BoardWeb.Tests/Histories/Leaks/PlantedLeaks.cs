@@ -63,6 +63,7 @@ internal sealed class PlantedLeaks : IStartupFilter
             await next(context);
             return;
         }
+        context.Request.Headers.AcceptEncoding = default; // this filter runs outside the compression
         using var body = new MemoryStream();
         var (client, memory) = (context.Features.GetRequiredFeature<IHttpResponseBodyFeature>(), new StreamResponseBodyFeature(body));
         context.Features.Set<IHttpResponseBodyFeature>(memory);
