@@ -244,9 +244,10 @@ public sealed partial class CallbackTests(CallbackStage stage) : IClassFixture<C
     public async Task One_click_ends_these_emails_and_turning_them_on_sends_nothing_old()
     {
         var ann = await stage.PersonAsync();
-        await stage.CallAsync("PUT mail/digest", new { frequency = "weekly" }, ann);
         await stage.MentionAsync(ann, "before");
         var mail = await stage.ReceivedAsync(ann, "before");
+        // Only now, or a digest with the same word could arrive first.
+        await stage.CallAsync("PUT mail/digest", new { frequency = "weekly" }, ann);
         Assert.Equal("List-Unsubscribe=One-Click", mail.Headers["List-Unsubscribe-Post"]);
         var link = mail.Headers["List-Unsubscribe"]!.Trim('<', '>')[CallbackStage.Board.Length..];
         using var program = stage.Ring.B.Client();
