@@ -126,7 +126,8 @@ public static class Board
         services.AddSingleton<GuardedSettings>();
         services.AddFileStoreWork();
         services.AddWebhooks();
-        services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddJobs<AlertWatch>();
+        services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddSingleton<AlertLog>();
+        services.AddJobs<AlertWatch>().AddJobs<AlertPings>();
         services.AddSingleton<TopicPageReader>();
         services.AddSingleton<ComponentHtml>().AddSingleton<Authors>().AddSingleton<TopicRowHtml>().AddSingleton<HereHtml>();
         services.AddScoped<PageLook>().AddSingleton(new PagePart(PageSlot.ChannelSettings, "/Pages/Administration/_ChannelColor.cshtml"));

@@ -55,6 +55,7 @@ internal static class Interfaces
         RingSettings.Acme,
         RingSettings.AlertAddresses,
         RingSettings.AlertAfterSeconds,
+        RingSettings.AlertPingUrl,
         RingSettings.Files,
         RingSettings.Backup,
         RingSettings.Inbox,

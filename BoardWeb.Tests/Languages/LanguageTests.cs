@@ -114,7 +114,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             Assert.Contains("DigestFrequency." + frequency, English.Keys);
         foreach (var key in MailKind.All.Select(kind => "MailKind." + kind).Concat(MailResult.All.Select(name => "MailResult." + name)))
             Assert.Contains(key, English.Keys);
-        foreach (var name in WebhookEvent.OfAllReleases)
+        foreach (var name in WebhookEvent.OfAllReleases.Union(WebhookEvent.OfAlerts))
             Assert.Contains("HookEvent." + name, English.Keys);
         foreach (var effect in WordEffect.All)
             Assert.Contains("WordEffect." + effect, English.Keys);

@@ -21,15 +21,22 @@ internal static class TypedSettings
         var values = new Dictionary<string, string>();
         foreach (var word in words)
         {
+            // No other value comes with this secret, so its name alone asks for it.
+            if (word.Equals(RingSettings.AlertPingUrl, StringComparison.OrdinalIgnoreCase))
+            {
+                values[RingSettings.AlertPingUrl] = Ask(RingSettings.AlertPingUrl, "");
+                continue;
+            }
             if (word.Split('=', 2) is not [{ Length: > 0 } typed, var value])
                 throw new UsageException($"'{word}' is not NAME=VALUE. Put no spaces around '=', and quotes around a value with spaces.");
             var isFile = typed.EndsWith(FileEnding, StringComparison.OrdinalIgnoreCase);
             var name = NameOf(isFile ? typed[..^FileEnding.Length] : typed);
             if (isFile && !name.IsSecret)
                 throw new UsageException($"Only secrets are read from files. Use {name}=VALUE.");
+            var instead = name.Group == RingSettings.AlertPingUrl ? $"Write only {name}" : $"Leave {name} out";
             if (!isFile && name.IsSecret)
                 throw new UsageException(
-                    $"Other users can see a command line. Leave {name} out, and you are asked for it. {HowToGive($"{name}")}"
+                    $"Other users can see a command line. {instead}, and you are asked for it. {HowToGive($"{name}")}"
                 );
             if (!values.TryAdd($"{name}", isFile ? SecretIn(value) : value))
                 throw new UsageException($"{name} is named twice. Separate the items of a list by commas.");

@@ -20,6 +20,8 @@ public sealed class ProblemKind
         NoSecondSource = Add("its second source does not work", "network"),
         DiskFull = Add("its disk is full", "disk-full"),
         DiskAlmostFull = Add("disk is almost full", "disk-full"),
+        DiskFillsUp = Add("disk is filling up", "disk-full"),
+        FewInodes = Add("disk has few free inodes", "disk-full"),
         SilentDisk = Add(RingProblem.SilentDisk, "disk-silent"),
         LostData = Add("its data folder cannot be used", "lost-data"),
         OtherRing = Add("holds the data of another ring", "other-ring"),
@@ -114,6 +116,31 @@ public sealed class ProblemKind
 
     /// <summary>All kinds.</summary>
     public static IReadOnlyList<ProblemKind> All => Kinds;
+
+    /// <summary>The warnings that become an outage if nobody acts. They are sent when they last, and again after a week.</summary>
+    public static IReadOnlySet<ProblemKind> Reminded { get; } =
+        new HashSet<ProblemKind>
+        {
+            DiskFillsUp,
+            DiskAlmostFull,
+            FewInodes,
+            ExpiresSoon,
+            CannotRenew,
+            JobFails,
+            InMaintenance,
+            Leaving,
+            ReadOnly,
+            NoTraffic,
+            BalancerApi,
+            WrongSetting,
+            OddMinority,
+            RunsWithout,
+            TablesDiffer,
+        };
+
+    /// <summary>The warnings that are sent once, as soon as they are reported. One must be reported for longer than
+    /// <c>senderSettleSeconds</c>, and is news again when it has been absent for ten times <c>alertAfterSeconds</c>.</summary>
+    public static IReadOnlySet<ProblemKind> Announced { get; } = new HashSet<ProblemKind>();
 
     /// <summary>What <c>status</c> says, like <c>… cannot log in</c>.</summary>
     public string Name { get; }

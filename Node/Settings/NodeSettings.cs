@@ -121,6 +121,9 @@ public sealed partial class NodeSettings
     /// <summary>The ring's mailbox. It is no property, because <c>node.json</c> cannot set it.</summary>
     public InboxSettings Inbox() => _optional?.Inbox ?? new();
 
+    /// <inheritdoc cref="OptionalSettings.AlertPingUrl"/>
+    public Uri? AlertPingUrl() => _optional?.AlertPingUrl;
+
     /// <inheritdoc cref="OptionalSettings.IsSilent"/>
     public bool IsSilent() => _optional?.IsSilent == true;
 

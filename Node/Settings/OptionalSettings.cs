@@ -10,6 +10,9 @@ public sealed class OptionalSettings
     /// <summary>Longer than a failover or a restart.</summary>
     public const int DefaultAlertAfterSeconds = 60;
 
+    /// <summary>The <see cref="IgnoredSetting.What"/> of the mail server.</summary>
+    public const string MailPart = "email";
+
     private const string HooksPath = "hooks";
 
     private static readonly string[] Paths =
@@ -41,7 +44,7 @@ public sealed class OptionalSettings
         (_own, _ring) = (own, ring);
         var isCopy = bool.TryParse(ring.ValuesOf(RingSettings.Silent).GetValueOrDefault(RingSettings.OnlyValue), out var said) && said;
         IsSilent = isCopy || Installation.IsRestoring;
-        Mail = Part("email", ReadMail) is { } mail && !IsSilent ? mail : new();
+        Mail = Part(MailPart, ReadMail) is { } mail && !IsSilent ? mail : new();
         Inbox = Part("replies by email", ReadInbox) is { } inbox && !IsSilent ? inbox : new();
         SignIn = [.. ReadProviders()];
         var faults = _faults.Count;
@@ -49,6 +52,7 @@ public sealed class OptionalSettings
         HasWrongProxies = _faults.Count > faults;
         AlertAddresses = ReadList(RingSettings.AlertAddresses, AddressFault);
         AlertAfterSeconds = Part("its own delay for alerts", ReadAlertDelay)?.Seconds ?? DefaultAlertAfterSeconds;
+        AlertPingUrl = Part("calls to a watcher", ReadPing) is { } ping && !IsSilent ? ping.Url : null;
         Hooks = Part("its own settings for webhooks", ReadHooks) ?? new();
         Files = Part("the bucket for files", ReadFiles) ?? new();
     }
@@ -70,6 +74,9 @@ public sealed class OptionalSettings
     public string[] AlertAddresses { get; }
 
     public int AlertAfterSeconds { get; }
+
+    /// <summary>The address that a healthy ring calls; null if there is none, or the board is a copy. It is a secret.</summary>
+    public Uri? AlertPingUrl { get; }
 
     public HookSettings Hooks { get; }
 
@@ -229,6 +236,16 @@ public sealed class OptionalSettings
             : throw new SettingsException($"{Path} must be 0 to 3600");
     }
 
+    private Ping ReadPing()
+    {
+        const string Path = RingSettings.AlertPingUrl;
+        if (_ring.ValuesOf(Path).GetValueOrDefault(RingSettings.OnlyValue) is not { } text)
+            return new(null);
+        if (text.Any(char.IsWhiteSpace) || !Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http"))
+            throw new SettingsException($"{Path} must be one address that begins with https:// or http://");
+        return url.UserInfo.Length == 0 ? new(url) : throw new SettingsException($"{Path} cannot have a user name or a password");
+    }
+
     /// <summary>Only the choice of the store is mixed. So no key meets an endpoint that was set elsewhere.</summary>
     private FileSettings ReadFiles()
     {
@@ -295,6 +312,8 @@ public sealed class OptionalSettings
     }
 
     private sealed record Delay(int Seconds);
+
+    private sealed record Ping(Uri? Url);
 }
 
 /// <summary>A part of the <see cref="OptionalSettings"/> that is not used.</summary>

@@ -38,6 +38,7 @@ public sealed record RingSettingName(string Group, string? Key)
         [RingSettings.TrustedProxies] = [RingSettings.OnlyValue],
         [RingSettings.AlertAfterSeconds] = [RingSettings.OnlyValue],
         [RingSettings.AlertAddresses] = [RingSettings.OnlyValue],
+        [RingSettings.AlertPingUrl] = [RingSettings.OnlyValue],
         [RingSettings.Silent] = [RingSettings.OnlyValue],
         [RingSettings.Files] = ["bucket", BucketPreset.Key, "endpoint", "region", "accessKey", "secretKey", "store"],
         [RingSettings.Backup] = ["target", "endpoint", "region", "accessKey", "secretKey", "passphrase", "keep", "elsewhere"],
@@ -45,7 +46,8 @@ public sealed record RingSettingName(string Group, string? Key)
     };
 
     /// <summary>Its value is never shown.</summary>
-    public bool IsSecret => Key is "password" or "clientSecret" or "refreshToken" or "secretKey" or "passphrase";
+    public bool IsSecret =>
+        Group == RingSettings.AlertPingUrl || Key is "password" or "clientSecret" or "refreshToken" or "secretKey" or "passphrase";
 
     /// <summary>The name of the sign-in provider of a group; null for other groups.</summary>
     public static string? ProviderOf(string group) =>

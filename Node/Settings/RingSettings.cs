@@ -14,6 +14,7 @@ public sealed record RingSettings(ImmutableDictionary<string, SettingGroup> Grou
         TrustedProxies = "web:trustedProxies",
         AlertAfterSeconds = "alertAfterSeconds",
         AlertAddresses = "alertAddresses",
+        AlertPingUrl = "alertPingUrl",
         Files = "files",
         Backup = "backup",
         Acme = "acme",

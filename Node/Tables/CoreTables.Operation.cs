@@ -89,6 +89,32 @@ public static partial class CoreTables
         Grants = Table.Never,
     };
 
+    /// <summary>The longest name of a problem or warning in <see cref="SentAlert"/>, in characters.</summary>
+    public const int MaxAlertTitle = 200;
+
+    public static readonly Table SentAlert = new()
+    {
+        Name = "sent_alert",
+        Step = 28,
+        Columns =
+        [
+            Text("severity", 10).Code(),
+            Text("about", 64).Code(),
+            Text("kind", MaxAlertTitle).Code(),
+            Text("title", MaxAlertTitle).Code(),
+            Flag("lasts"),
+            Text("sender", 64).Code(),
+            Number("sent_at", long.MaxValue),
+        ],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+        Grants = Table.Never,
+    };
+
     public static readonly Table Hook = new()
     {
         Name = "hook",

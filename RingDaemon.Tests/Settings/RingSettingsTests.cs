@@ -48,6 +48,9 @@ public sealed class RingSettingsTests : IDisposable
     [InlineData("trustedProxies=::/0", "any visitor")]
     [InlineData("alertAddresses=ops", "not an email address")]
     [InlineData("alertAfterSeconds=soon", "0 to 3600")]
+    [InlineData("alertPingUrl=hc.example/secret", "begins with https://")]
+    [InlineData("alertPingUrl=/secret", "begins with https://")]
+    [InlineData("alertPingUrl=https://ann:secret@hc.example/", "cannot have a user name")]
     [InlineData("acme:name=10.0.0.1 acme:email=a@b.example", "needs a name")]
     public void A_wrong_value_is_refused_with_its_cause(string words, string cause) =>
         Assert.Contains(cause, Assert.Throws<SettingsException>(() => Set(RingSettings.Empty, words)).Message, StringComparison.Ordinal);
@@ -284,6 +287,19 @@ public sealed class RingSettingsTests : IDisposable
     [Fact]
     public void A_secret_is_not_taken_from_the_command_line() =>
         Assert.Contains("passwordFile=FILE", Assert.Throws<UsageException>(() => TypedSettings.Read(["mail:password=x"])).Message);
+
+    [Fact]
+    public void The_address_of_the_watcher_is_a_secret_that_a_copy_does_not_use()
+    {
+        const string Url = "http://10.0.0.9:3001/api/push/secret?status=up&msg=OK&ping=";
+        var refusal = Assert.Throws<UsageException>(() => TypedSettings.Read([$"alertPingUrl={Url}"])).Message;
+        Assert.Contains("Write only alertPingUrl,", refusal, StringComparison.Ordinal);
+        File.WriteAllText(_folder.At("url"), Url + "\n");
+        Assert.Equal(Url, TypedSettings.Read([$"alertPingUrlFile={_folder.At("url")}"])["alertPingUrl"]);
+        var ring = Set(RingSettings.Empty, $"alertPingUrl={Url}");
+        Assert.Equal(Url, OptionalSettings.Of(ring).AlertPingUrl?.AbsoluteUri);
+        Assert.Null(OptionalSettings.Of(Set(ring, "silent=true")).AlertPingUrl);
+    }
 
     internal static RingSettings Set(RingSettings ring, string words, string node = "n1", DateTimeOffset? at = null)
     {

@@ -46,7 +46,7 @@ internal sealed partial class VisibleRows
         ("mail_address", (v, row) => Private(v, row) ?? If(v._sight.Administers, Masked(row))),
         ("mail_choice digest_choice digest_sent callback notice_date", Private),
         ("mail_pause", Private),
-        ("mail_log", (v, row) => If(v._sight.Administers, row)),
+        ("mail_log sent_alert", (v, row) => If(v._sight.Administers, row)),
         ("mail_subscription mailing_sent", Private),
         ("announcement announcement_file", (v, row) => If(v._sight.Administers, row)),
         ("push_device", (v, row) => Private(v, row) ?? If(v._known.Contains(row["device_id"]), Anonymous(row, "account_id"))),

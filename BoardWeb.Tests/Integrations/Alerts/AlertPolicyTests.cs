@@ -5,14 +5,19 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations.Alerts;
 
 /// <summary>The boards of three nodes look at the ring every 10 s of virtual time, with the default settings.</summary>
-public sealed class AlertPolicyTests
+public sealed partial class AlertPolicyTests
 {
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(10),
         Minute = TimeSpan.FromMinutes(1);
 
     private static readonly string[] Names = ["n1", "n2", "n3"];
 
-    private readonly Dictionary<string, AlertPolicy> _boards = [];
+    private readonly Dictionary<string, (SentAlerts Sent, AlertPolicy Problems, WarningPolicy Warnings)> _boards = [];
+
+    /// <summary>The table of sent alerts; null while it cannot be used, as during an upgrade.</summary>
+    private List<AlertNote>? _rows = [];
+    private RingProblem[] _warnings = [];
+    private DateTimeOffset _now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>Like <c>70 n1 Problem: n3: does not answer</c>: the second, the sender and the subject.</summary>
     private readonly List<string> _sent = [];
@@ -73,6 +78,7 @@ public sealed class AlertPolicyTests
     [InlineData("database server down")]
     public void The_next_node_reports_the_failure_of_the_sender_and_its_return(string problem)
     {
+        _rows = problem == "database server down" ? null : _rows;
         Run(100);
         Run(500, new RingProblem("n1", problem, "", ""));
         Run(600);
@@ -140,20 +146,98 @@ public sealed class AlertPolicyTests
         Assert.Equal(["70 n1 Problem: n3: does not answer", "130 n1 Problem: n2: does not answer"], _sent);
     }
 
+    [Theory]
+    [InlineData("its database server accepts no new connections")]
+    [InlineData("has a wrong setting")]
+    [InlineData("is not in the ring yet")]
+    [InlineData("its disk is full")]
+    [InlineData("its data is corrupt")]
+    [InlineData("its data folder cannot be used")]
+    [InlineData("cannot write")]
+    [InlineData("rows were lost")]
+    [InlineData("does not answer")]
+    public void A_problem_that_lasts_is_sent_again_after_a_week_even_if_nothing_can_be_saved(string name)
+    {
+        var problem = new RingProblem("n3", name, "", "");
+        _rows = null;
+        foreach (var days in (int[])[6, 1, 0])
+        {
+            Run(300, problem);
+            SkipDays(days);
+        }
+        Assert.Equal([$"70 n1 Problem: n3: {name}", $"610 n1 Reminder: n3: {name}"], _sent);
+    }
+
+    [Fact]
+    public void Boards_that_restart_do_not_repeat_a_problem_and_report_an_end_that_they_have_missed()
+    {
+        Run(300, Dead("n3"));
+        _boards.Clear();
+        Run(300, Dead("n3"));
+        _boards.Clear();
+        Run(600);
+        Assert.Equal(["70 n1 Problem: n3: does not answer", "720 n1 Resolved: n3: does not answer"], _sent);
+    }
+
+    [Fact]
+    public void The_next_sender_does_not_repeat_a_problem_and_reports_its_end()
+    {
+        Run(300, Dead("n3"));
+        Run(300, Dead("n3"), Dead("n1"));
+        Assert.Equal([Dead("n3")], _last!.Continuing);
+        Run(300, Dead("n1"));
+        Run(300);
+        Assert.Equal(
+            ["370 n2 Problem: n1: does not answer", "720 n2 Resolved: n3: does not answer", "1020 n2 Resolved: n1: does not answer"],
+            _sent[1..]
+        );
+    }
+
+    [Fact]
+    public void A_clock_that_was_far_ahead_hides_neither_the_end_of_a_problem_nor_its_return()
+    {
+        SkipDays(365);
+        Run(300, Dead("n3"));
+        SkipDays(-365);
+        Run(300);
+        _boards.Clear();
+        Run(300, Dead("n3"));
+        Assert.Equal(["Problem:", "Resolved:", "Problem:"], _sent.Select(subject => subject.Split(' ')[2]));
+    }
+
+    /// <summary>Moves only the clock, so the seconds in <see cref="_sent"/> go on.</summary>
+    private void SkipDays(int days) => _now += TimeSpan.FromDays(days);
+
     private void Run(int seconds, params RingProblem[] problems)
     {
-        var report = Report(problems);
+        var report = Report(problems) with { Warnings = _warnings };
         for (var i = 0; i < seconds / Look.Seconds; i++)
         {
             _second += Look.Seconds;
+            _now += Look;
             foreach (var node in report.Nodes)
             {
-                _boards.TryAdd(node.Name, new(node.Name, Minute, Minute));
                 if (!node.Web.Up)
                     _boards.Remove(node.Name); // it starts again without its memory
-                else if (node.Daemon.Up && _boards[node.Name].Step(report, Look) is { } alert)
-                    _sent.Add($"{_second} {node.Name}{(_last = alert).Subject("")["[]".Length..]}");
+                else if (node.Daemon.Up)
+                    Step(node.Name, report);
             }
         }
+    }
+
+    private void Step(string node, RingReport report)
+    {
+        if (!_boards.TryGetValue(node, out var board))
+        {
+            var sent = new SentAlerts(node);
+            HashSet<ProblemKind> announced = [ProblemKind.TimeJumped];
+            var warnings = new WarningPolicy(node, Minute, Minute, sent) { Announced = announced };
+            _boards[node] = board = (sent, new(node, Minute, Minute, sent), warnings);
+        }
+        board.Sent.Learn(_rows ?? [], _now);
+        foreach (var alert in new[] { board.Problems.Step(report, Look, _now), board.Warnings.Step(report, Look, _now) }.OfType<Alert>())
+            _sent.Add($"{_second} {node}{(_last = alert).Subject("")["[]".Length..]}");
+        _rows?.AddRange(board.Sent.Unsaved);
+        board.Sent.MarkSaved(_rows is null ? [] : board.Sent.Unsaved);
     }
 }

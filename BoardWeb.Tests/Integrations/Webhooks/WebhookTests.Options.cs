@@ -203,7 +203,7 @@ public sealed partial class WebhookTests
         var manual = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "reference", "webhooks.md"));
         Assert.All(names, name => Assert.True(name.Length <= 20 && manual.Contains($"`{name}`", StringComparison.Ordinal), name));
         // The tests of timers let one fire.
-        string[] events = [.. names.Except([.. WebhookEvent.OfAllReleases, "timer.fired"])];
+        string[] events = [.. names.Except([.. WebhookEvent.OfAllReleases, WebhookEvent.RingWarning, "timer.fired"])];
         await HookAsync(stage, receiver.Url, events);
         var later = DateTimeOffset.UtcNow.AddDays(30);
         foreach (var audience in (string[])["members", "everybody"])

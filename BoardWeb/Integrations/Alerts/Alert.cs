@@ -1,4 +1,5 @@
 using System.Text;
+using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.Node.Ring;
 
 namespace Connect.BoardWeb.Integrations.Alerts;
@@ -9,11 +10,30 @@ namespace Connect.BoardWeb.Integrations.Alerts;
 /// <param name="Resolved">The problems of earlier alerts that have ended.</param>
 public sealed record Alert(IReadOnlyList<RingProblem> Begun, IReadOnlyList<RingProblem> Continuing, IReadOnlyList<RingProblem> Resolved)
 {
+    /// <summary>The lists have warnings instead of problems.</summary>
+    public bool IsWarning { get; init; }
+
+    /// <summary><see cref="Begun"/> was sent before, and still lasts. So a program that knows no reminders takes it as news.</summary>
+    public bool IsReminder { get; init; }
+
+    /// <summary>Its event for webhooks.</summary>
+    public string Event => IsWarning ? WebhookEvent.RingWarning : WebhookEvent.RingHealth;
+
+    private string Word => IsWarning ? "Warning" : "Problem";
+
+    /// <summary>This alert with the news of an earlier one that nobody has got.</summary>
+    public Alert Including(Alert unread)
+    {
+        var named = Begun.Concat(Continuing).Select(Title);
+        return this with { Begun = [.. Begun, .. unread.Begun.ExceptBy(named, Title)], IsReminder = IsReminder && unread.IsReminder };
+    }
+
     /// <summary>The subject of the email.</summary>
     /// <param name="cluster">The name of the ring.</param>
     public string Subject(string cluster)
     {
-        var (word, news) = Begun.Count > 0 ? ("Problem", Begun) : ("Resolved", Resolved);
+        var ofBegun = IsReminder ? "Reminder" : Word;
+        var (word, news) = Begun.Count > 0 ? (ofBegun, Begun) : ("Resolved", Resolved);
         return $"[{cluster}] {word}: {Title(news[0])}{(news.Count > 1 ? $" (and {news.Count - 1} more)" : "")}";
     }
 
@@ -28,7 +48,7 @@ public sealed record Alert(IReadOnlyList<RingProblem> Begun, IReadOnlyList<RingP
     {
         var text = new StringBuilder();
         foreach (var problem in Begun)
-            Describe("Problem", problem);
+            Describe(IsReminder ? "Not resolved yet" : Word, problem);
         foreach (var problem in Continuing)
             Describe("Not resolved yet", problem);
         foreach (var problem in Resolved)
@@ -54,6 +74,7 @@ public sealed record Alert(IReadOnlyList<RingProblem> Begun, IReadOnlyList<RingP
             begun = Begun,
             continuing = Continuing,
             resolved = Resolved,
+            reminder = IsReminder,
         };
 
     private static string Title(RingProblem problem) => problem.Node.Length > 0 ? $"{problem.Node}: {problem.Problem}" : problem.Problem;

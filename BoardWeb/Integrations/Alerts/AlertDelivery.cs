@@ -1,18 +1,22 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Alerts;
 
-/// <summary>Sends the latest alert to each receiver until it is accepted. A newer alert replaces it, because each lists all problems that
-/// are not resolved. It works while the database server does not.</summary>
+/// <summary>Sends the latest alert of each <see cref="Severity"/> to each receiver until it is accepted. A newer alert replaces it, because
+/// each lists all findings that last. It works while the database server does not.</summary>
 public sealed class AlertDelivery(
     AlertReceivers receivers,
     MailComposer composer,
     MailSender mails,
     WebhookSender hooks,
+    WriteBatcher writes,
     NodeSettings settings,
     Uuid7 ids,
     TimeProvider time,
@@ -22,57 +26,92 @@ public sealed class AlertDelivery(
     /// <summary>Attempts for an alert, <see cref="NodeSettings.AlertAfterSeconds"/> apart: an hour by default.</summary>
     private const int MaxAttempts = 60;
 
-    /// <summary>One for each receiver that lacks the alert. It returns true if it must be repeated.</summary>
-    private List<Func<CancellationToken, Task<bool>>> _waiting = [];
-    private int _attempt;
-    private long _triedAt;
+    /// <summary>An alert that has not arrived is never given up. Further attempts are so many delays apart.</summary>
+    private const int SlowPause = 10;
 
-    /// <summary>Makes this the alert that <see cref="SendDueAsync"/> sends.</summary>
+    private readonly ConcurrentDictionary<string, Sending> _waiting = [];
+
+    /// <summary>An alert was tried, and has not arrived. Thread-safe.</summary>
+    public bool IsStuck => _waiting.Values.Any(sending => sending is { Attempts: > 0, HasArrived: false });
+
+    /// <summary>No alert of this severity is still on its way to its first reader.</summary>
+    public bool HasArrived(string severity) => _waiting.GetValueOrDefault(severity) is not { HasArrived: false };
+
+    /// <summary>Makes this an alert that <see cref="SendDueAsync"/> sends.</summary>
     public void Begin(Alert alert)
     {
-        var (id, board, subject) = (ids.Next(), settings.MailLinksBegin(), alert.Subject(settings.Cluster));
-        var text = alert.Text(settings.Name, board);
-        var message = new ChatMessage(settings.Name, subject, $"{board}/ops", alert.Problems());
-        var body = new WebhookPayload(WebhookEvent.RingHealth, time.GetUtcNow(), alert.Data(settings.Name, board), message);
-        log.LogInformation("Sending an alert: {Subject}", subject);
-        (_waiting, _attempt) = ([], 0);
-        foreach (var administrator in receivers.Administrators)
-            _waiting.Add(cancel => MailAsync(administrator, subject, text, cancel));
-        foreach (var hook in receivers.Webhooks)
-            _waiting.Add(cancel => PostAsync(hook.Id, id, body, cancel));
+        var severity = alert.IsWarning ? Severity.Warning : Severity.Problem;
+        if (alert.IsWarning && _waiting.GetValueOrDefault(severity) is { HasArrived: false } unread)
+            alert = alert.Including(unread.Alert);
+        log.LogInformation("Sending an alert: {Subject}", alert.Subject(settings.Cluster));
+        _waiting[severity] = new(alert, ids.Next(), time.GetUtcNow());
     }
 
-    /// <summary>Makes an attempt for all receivers that lack the alert, if one is due. It takes at most 30 s, or the timeout of
-    /// webhooks.</summary>
+    /// <summary>Makes an attempt for all receivers that lack an alert, if one is due. For each alert, it takes at most 30 s, or the timeout
+    /// of webhooks.</summary>
     public async Task SendDueAsync(CancellationToken cancel)
     {
-        if (_waiting.Count == 0 || (_attempt > 0 && time.GetElapsedTime(_triedAt).TotalSeconds < settings.AlertAfterSeconds))
-            return;
-        var tried = _waiting;
-        (_waiting, _attempt) = ([], _attempt + 1);
-        var mustRepeat = await Task.WhenAll(tried.Select(send => send(cancel)));
-        _triedAt = time.GetTimestamp();
-        if (_attempt < MaxAttempts)
-            _waiting = [.. tried.Where((_, i) => mustRepeat[i])];
+        foreach (var (severity, sending) in _waiting.ToArray())
+        {
+            var pause = settings.AlertAfterSeconds * (sending.Attempts < MaxAttempts ? 1 : SlowPause);
+            if (sending.Attempts > 0 && time.GetElapsedTime(sending.TriedAt).TotalSeconds < pause)
+                continue;
+            if (await TryAsync(sending, cancel))
+                _waiting.TryRemove(severity, out _);
+        }
     }
 
-    private async Task<bool> MailAsync(Administrator to, string subject, string text, CancellationToken cancel)
+    /// <summary>Drops the waiting alerts.</summary>
+    public void Clear() => _waiting.Clear();
+
+    /// <returns>True if no attempt follows.</returns>
+    private async Task<bool> TryAsync(Sending sending, CancellationToken cancel)
     {
-        if (!receivers.Administrators.Any(a => a.Address == to.Address))
-            return false;
+        var (people, programs) = (receivers.Administrators, receivers.WebhooksOf(sending.Alert.Event));
+        var mailing = Task.WhenAll(people.Where(to => !sending.Reached.ContainsKey(to)).Select(to => MailAsync(sending, to, cancel)));
+        var posting = Task.WhenAll(programs.Where(to => !sending.Reached.ContainsKey(to.Id)).Select(to => PostAsync(sending, to, cancel)));
+        var mustRepeat = (await Task.WhenAll(mailing, posting)).Any(results => results.Contains(true));
+        // A webhook does not show that a person has got it, so it counts only if nobody gets emails.
+        object[] deciding = people.Count > 0 ? [.. people] : [.. programs.Select(hook => hook.Id)];
+        sending.HasArrived |= deciding.Length == 0 || Array.Exists(deciding, sending.Reached.ContainsKey);
+        sending.TriedAt = time.GetTimestamp();
+        sending.Attempts++;
+        return sending.HasArrived && (!mustRepeat || sending.Attempts >= MaxAttempts);
+    }
+
+    /// <returns>True if another attempt can succeed.</returns>
+    private async Task<bool> MailAsync(Sending sending, Administrator to, CancellationToken cancel)
+    {
+        var (subject, text) = (sending.Alert.Subject(settings.Cluster), sending.Alert.Text(settings.Name, settings.MailLinksBegin()));
         using var message = await composer.MakeAsync(new(subject, "") { Report = text }, to.Name, to.Address);
-        return await mails.SendAsync(message, MailKind.Alert, null, cancel) is MailOutcome.NotSent or MailOutcome.Deferred;
+        var outcome = await mails.SendAsync(message, MailKind.Alert, null, cancel);
+        if (outcome is MailOutcome.Sent or MailOutcome.InDoubt)
+            sending.Reached[to] = true;
+        return outcome is MailOutcome.NotSent or MailOutcome.Deferred;
     }
 
-    private async Task<bool> PostAsync(Guid webhook, Guid id, WebhookPayload body, CancellationToken cancel)
+    /// <inheritdoc cref="MailAsync"/>
+    private async Task<bool> PostAsync(Sending sending, Webhook hook, CancellationToken cancel)
     {
-        if (receivers.Webhooks.FirstOrDefault(h => h.Id == webhook) is not { } hook)
-            return false;
-        var answer = await hooks.SendAsync(hook, id, body, cancel);
-        var failure = _attempt < MaxAttempts ? WebhookOutcome.Failed : WebhookOutcome.GivenUp;
-        var task = new WebhookTask(id, id, 0, WebhookEvent.RingHealth, _attempt - 1, null, time.GetUtcNow());
-        if (!answer.IsAccepted)
+        var (alert, board) = (sending.Alert, settings.MailLinksBegin());
+        var message = new ChatMessage(settings.Name, alert.Subject(settings.Cluster), $"{board}/ops", alert.Problems());
+        var body = new WebhookPayload(alert.Event, sending.At, alert.Data(settings.Name, board), message);
+        var answer = await hooks.SendAsync(hook, sending.Id, body, cancel);
+        if (answer.IsAccepted)
+            sending.Reached[hook.Id] = true;
+        else
             log.LogWarning("Webhook {Webhook} at {Host} did not accept an alert: {Reason}", hook.Id, hook.Host, answer.Note);
+        // An earlier release would count failed warnings against the webhook, and disable it.
+        if (!alert.IsWarning || writes.AllHave(CoreTables.SentAlert.Step))
+            await RecordAsync(sending, hook, answer);
+        return !answer.IsAccepted;
+    }
+
+    private async Task RecordAsync(Sending sending, Webhook hook, WebhookResponse answer)
+    {
+        var failure = sending.HasArrived && sending.Attempts + 1 >= MaxAttempts ? WebhookOutcome.GivenUp : WebhookOutcome.Failed;
+        var attempts = Math.Min(sending.Attempts, ushort.MaxValue - 1);
+        var task = new WebhookTask(sending.Id, sending.Id, 0, sending.Alert.Event, attempts, null, time.GetUtcNow());
         try
         {
             await hooks.RecordAsync(hook, [(task, answer.IsAccepted ? WebhookOutcome.Delivered : failure, answer)]);
@@ -81,6 +120,17 @@ public sealed class AlertDelivery(
         {
             // The row is only for the list of deliveries.
         }
-        return !answer.IsAccepted;
+    }
+
+    private sealed record Sending(Alert Alert, Guid Id, DateTimeOffset At)
+    {
+        /// <summary>The administrators, and the ids of the webhooks, that have accepted it.</summary>
+        public ConcurrentDictionary<object, bool> Reached { get; } = [];
+
+        public bool HasArrived { get; set; }
+
+        public int Attempts { get; set; }
+
+        public long TriedAt { get; set; }
     }
 }

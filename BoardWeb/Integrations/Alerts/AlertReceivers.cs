@@ -45,15 +45,21 @@ public sealed class AlertReceivers(
             ? [.. _administrators.Concat(settings.AlertAddresses.Select(to => new Administrator("", to))).DistinctBy(a => a.Address)]
             : [];
 
-    /// <summary>The enabled webhooks with the event <see cref="WebhookEvent.RingHealth"/>.</summary>
+    /// <summary>The enabled webhooks that get problems or warnings.</summary>
     public IReadOnlyList<Webhook> Webhooks { get; private set; } = [];
+
+    /// <param name="name">One of <see cref="WebhookEvent.OfAlerts"/>.</param>
+    public IReadOnlyList<Webhook> WebhooksOf(string name) => [.. Webhooks.Where(hook => hook.Events.Contains(name))];
+
+    /// <inheritdoc cref="WebhooksOf"/>
+    public bool AnyGets(string name) => Administrators.Count + WebhooksOf(name).Count > 0;
 
     /// <summary>Updates the lists. If that fails, they stay as they are.</summary>
     public async Task RefreshAsync(CancellationToken cancel)
     {
         try
         {
-            Webhooks = [.. (await hooks.EnabledAsync(cancel)).Where(h => h.Events.Contains(WebhookEvent.RingHealth))];
+            Webhooks = [.. (await hooks.EnabledAsync(cancel)).Where(h => h.Events.Intersect(WebhookEvent.OfAlerts).Any())];
             if (settings.Mail.IsSetUp)
                 _administrators = await AdministratorsAsync(cancel);
         }

@@ -1,15 +1,17 @@
 using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.BoardWeb.Ring;
 using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Integrations.Alerts;
 
-/// <summary>Asks the daemon for the state of the ring, and sends the alerts of <see cref="AlertPolicy"/>. It runs on every node, so another
-/// node already knows a problem when it becomes the sender.</summary>
+/// <summary>Asks the daemon for the state of the ring, and sends the alerts of <see cref="AlertPolicy"/> and <see
+/// cref="WarningPolicy"/>. It runs on every node, so another node already knows a finding when it becomes the sender.</summary>
 public sealed class AlertWatch(
     IRingDaemonClient daemon,
     AlertReceivers receivers,
     AlertDelivery delivery,
+    AlertLog saved,
     NodeSettings settings,
     TimeProvider time,
     ILogger<AlertWatch> log
@@ -21,11 +23,13 @@ public sealed class AlertWatch(
     /// <summary>The pause between two looks at the setting, which can change while the board runs.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
 
+    private SentAlerts _sent = new(settings.Name);
+
     /// <summary>The time of the previous report; null if the previous round got none.</summary>
     private long? _reportedAt;
 
-    /// <summary>The policy, and the setting for which it was made.</summary>
-    private (AlertPolicy Policy, TimeSpan Delay)? _current;
+    /// <summary>The policies, and the setting for which they were made.</summary>
+    private (AlertPolicy Problems, WarningPolicy Warnings, TimeSpan Delay)? _current;
 
     public IEnumerable<Job> Jobs => [new("alerts", LongestPause, WatchAsync) { RunsAtStart = true }];
 
@@ -34,37 +38,48 @@ public sealed class AlertWatch(
         var delay = TimeSpan.FromSeconds(settings.AlertAfterSeconds);
         if (delay <= TimeSpan.Zero || settings.IsSilent())
         {
-            _current = null;
+            (_current, _sent) = (null, new(settings.Name));
+            delivery.Clear();
             return null;
         }
         if (_current is { } current && current.Delay == delay)
         {
             await receivers.RefreshAsync(cancel);
-            if (await LookAsync(current.Policy, cancel) is { } alert)
-                delivery.Begin(alert);
+            await LookAsync(current.Problems, current.Warnings, cancel);
             await delivery.SendDueAsync(cancel);
+            // If this node fails before an alert has arrived, the next sender must not take it as sent.
+            AlertNote[] arrived = [.. _sent.Unsaved.Where(note => delivery.HasArrived(note.Key.Severity))];
+            if (arrived.Length > 0 && await saved.SaveAsync(arrived))
+                _sent.MarkSaved(arrived);
         }
         else
-            _current = (new(settings.Name, delay, TimeSpan.FromSeconds(settings.SenderSettleSeconds)), delay);
+        {
+            var settle = TimeSpan.FromSeconds(settings.SenderSettleSeconds);
+            _current = (new(settings.Name, delay, settle, _sent), new(settings.Name, delay, settle, _sent), delay);
+        }
         return delay / LooksInDelay < LongestPause ? delay / LooksInDelay : LongestPause;
     }
 
-    private async Task<Alert?> LookAsync(AlertPolicy policy, CancellationToken cancel)
+    private async Task LookAsync(AlertPolicy problems, WarningPolicy warnings, CancellationToken cancel)
     {
         var previous = _reportedAt;
         _reportedAt = null;
         if (receivers is { Administrators: [], Webhooks: [] })
-            return null;
+            return;
+        _sent.Learn(await saved.ReadAsync(cancel), time.GetUtcNow());
         try
         {
             var report = await daemon.RingAsync(cancel);
             _reportedAt = time.GetTimestamp();
-            return policy.Step(report, previous is { } at ? time.GetElapsedTime(at) : TimeSpan.Zero);
+            var (elapsed, now) = (previous is { } at ? time.GetElapsedTime(at) : TimeSpan.Zero, time.GetUtcNow());
+            if (receivers.AnyGets(WebhookEvent.RingHealth) && problems.Step(report, elapsed, now) is { } alert)
+                delivery.Begin(alert);
+            if (receivers.AnyGets(WebhookEvent.RingWarning) && warnings.Step(report, elapsed, now) is { } warning)
+                delivery.Begin(warning);
         }
         catch (RingDaemonException e)
         {
             log.LogDebug("The state of the ring is not known: {Reason}", e.Message); // another node reports this daemon
-            return null;
         }
     }
 }

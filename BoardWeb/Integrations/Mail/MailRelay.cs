@@ -59,6 +59,33 @@ public sealed class MailRelay(NodeSettings settings, TimeProvider time) : IDispo
         }
     }
 
+    /// <summary>Connects and signs in, without an email. An open connection would not show that a password has expired.</summary>
+    /// <returns>Why no email could be sent; null if the server has accepted the board.</returns>
+    public async Task<string?> TrySignInAsync(MailSettings mail, CancellationToken cancel)
+    {
+        if (!await _turns.WaitAsync(SmtpConnection.Deadline, cancel))
+            return "the mail server has not answered earlier emails yet";
+        try
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            limit.CancelAfter(SmtpConnection.Deadline);
+            if (Take() is { } idle)
+                await CloseAsync(idle); // it counts against MaxConnections
+            using var client = new SmtpClient();
+            await client.OpenAsync(mail, MailDomain.Of(settings), limit.Token);
+            await TryAsync(quit => client.DisconnectAsync(true, quit), cancel);
+            return null;
+        }
+        catch (Exception e) when (SmtpConnection.IsExpected(e) && !cancel.IsCancellationRequested)
+        {
+            return $"the board cannot sign in to the mail server: {RelayAnswer.Of(e, hasBegun: false).Why}";
+        }
+        finally
+        {
+            _turns.Release();
+        }
+    }
+
     public void Dispose()
     {
         while (Take() is { } session)

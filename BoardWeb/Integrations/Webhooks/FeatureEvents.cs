@@ -28,7 +28,8 @@ public sealed class FeatureEvents(
         ];
 
     /// <summary>All events that a webhook can get, also those of <see cref="WebhookEvent"/>.</summary>
-    public IReadOnlyList<string> Names => field ??= [.. WebhookEvent.OfAllReleases, .. All.Select(each => each.Name).Distinct()];
+    public IReadOnlyList<string> Names =>
+        field ??= [.. WebhookEvent.OfAllReleases, WebhookEvent.RingWarning, .. All.Select(each => each.Name).Distinct()];
 
     /// <summary>The tables whose rows can be events.</summary>
     internal Table[] Tables =>

@@ -41,7 +41,7 @@ public sealed class PendingDeliveries
     private static readonly TimeSpan Overlap = 3 * Uuid7.MaxDrift;
 
     /// <summary>Events that have no row. Their attempts are recorded, but not repeated from here.</summary>
-    private const string NotQueued = $"'{WebhookEvent.Test}', '{WebhookEvent.RingHealth}'";
+    private const string NotQueued = $"'{WebhookEvent.Test}', '{WebhookEvent.RingHealth}', '{WebhookEvent.RingWarning}'";
 
     /// <summary>For each origin, the id up to which all events were read. It never passes <see cref="ChangeFeed.Settled"/>.</summary>
     private readonly Dictionary<long, Guid> _marks = [];

@@ -18,11 +18,16 @@ public static class WebhookEvent
     /// <summary>An alert. It has no row, because it must also be sent when nothing can be written.</summary>
     public const string RingHealth = "ring.health";
 
+    /// <summary>An alert about warnings. Programs that listen to <see cref="RingHealth"/> would take them for problems.</summary>
+    public const string RingWarning = "ring.warning";
+
     /// <summary>Sent only on request.</summary>
     public const string Test = "test";
 
     /// <summary>It never changes. Later events are in <see cref="FeatureEvents"/>.</summary>
     public static readonly IReadOnlyList<string> OfAllReleases = [PostCreated, TopicCreated, PostChanged, ReportCreated, RingHealth];
+
+    public static readonly IReadOnlyList<string> OfAlerts = [RingHealth, RingWarning];
 }
 
 /// <summary>The forms of a request's body.</summary>

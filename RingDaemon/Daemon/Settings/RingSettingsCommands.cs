@@ -147,6 +147,12 @@ public sealed class RingSettingsCommands(
             notes.Add($"The mailbox of {parts.Inbox.Address} can be read.");
             notes.Add("Emails that arrived before the mailbox was set up stay in its inbox, and are not posted.");
         }
+        if (parts.AlertPingUrl is { } url && OptionalSettings.Of(keeper.Current.Merge(changed)) is { IsSilent: false })
+        {
+            if (await AlertPing.CallAsync(url, cancel) is { } fault)
+                return new($"{RingSettings.AlertPingUrl} was called, but {fault}");
+            notes.Add($"{RingSettings.AlertPingUrl} has accepted a test call.");
+        }
         if (!parts.Mail.IsSetUp)
             return Trial.Passed;
         var to = change.TestTo ?? parts.Mail.From;

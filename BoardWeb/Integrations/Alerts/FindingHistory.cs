@@ -1,0 +1,42 @@
+using Connect.Node.Ring;
+
+namespace Connect.BoardWeb.Integrations.Alerts;
+
+/// <summary>What this node has seen of one finding.</summary>
+internal sealed class FindingHistory
+{
+    /// <summary>An absence of fewer delays does not reset <see cref="Lasted"/>, so a finding that comes and goes is sent too.</summary>
+    public const int ShortGap = 2;
+
+    /// <summary>As in the last report that had them; empty if this node has not seen it since its start.</summary>
+    public RingProblem[] Findings { get; private set; } = [];
+
+    public bool IsPresent { get; private set; }
+
+    public TimeSpan Lasted { get; private set; }
+
+    public TimeSpan Absent { get; private set; }
+
+    /// <summary>How often this node has reported its end.</summary>
+    public int Endings { get; set; }
+
+    /// <param name="found">Empty if the report does not have it.</param>
+    /// <param name="elapsed">The time since the previous report.</param>
+    public void Record(RingProblem[] found, TimeSpan elapsed, TimeSpan delay)
+    {
+        IsPresent = found.Length > 0;
+        if (IsPresent)
+        {
+            Lasted += Findings.Length > 0 && Absent < delay * ShortGap ? elapsed : TimeSpan.Zero;
+            (Findings, Absent) = (found, TimeSpan.Zero);
+            return;
+        }
+        Absent += elapsed;
+        if (Absent >= delay * ShortGap)
+            Lasted = TimeSpan.Zero;
+    }
+
+    /// <summary>The findings in the order of an email: by node, and those of the whole ring last.</summary>
+    public static RingProblem[] Sorted(IEnumerable<RingProblem> findings) =>
+        [.. findings.Distinct().OrderBy(p => p.Node.Length == 0).ThenBy(p => p.Node, StringComparer.Ordinal)];
+}
