@@ -139,7 +139,7 @@ public sealed class ProblemKind
         };
 
     /// <summary>The warnings that are sent once, as soon as they are reported. One must be reported for longer than
-    /// <c>senderSettleSeconds</c>, and is news again when it has been absent for ten times <c>alertAfterSeconds</c>.</summary>
+    /// <c>senderSettleSeconds</c>. With another reason it is news again, so its reason must not count days or minutes.</summary>
     public static IReadOnlySet<ProblemKind> Announced { get; } = new HashSet<ProblemKind>();
 
     /// <summary>What <c>status</c> says, like <c>… cannot log in</c>.</summary>

@@ -101,6 +101,7 @@ public static partial class CoreTables
             Text("severity", 10).Code(),
             Text("about", 64).Code(),
             Text("kind", MaxAlertTitle).Code(),
+            Text("reason_hash", 16).Code(),
             Text("title", MaxAlertTitle).Code(),
             Flag("lasts"),
             Text("sender", 64).Code(),

@@ -123,6 +123,16 @@ public sealed partial class AlertPolicyTests
     }
 
     [Fact]
+    public void An_announced_warning_with_another_reason_is_news()
+    {
+        _warnings = [Event with { Reason = "at 10:00" }];
+        Run(100);
+        _warnings = [Event with { Reason = "at 10:02" }];
+        Run(600);
+        Assert.Equal(["70 n1 Warning: n1: the time has jumped", "130 n1 Warning: n1: the time has jumped"], _sent);
+    }
+
+    [Fact]
     public void A_warning_has_not_ended_while_its_node_does_not_answer()
     {
         _warnings = [Event];

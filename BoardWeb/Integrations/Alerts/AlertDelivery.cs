@@ -43,7 +43,8 @@ public sealed class AlertDelivery(
         var severity = alert.IsWarning ? Severity.Warning : Severity.Problem;
         if (alert.IsWarning && _waiting.GetValueOrDefault(severity) is { HasArrived: false } unread)
             alert = alert.Including(unread.Alert);
-        log.LogInformation("Sending an alert: {Subject}", alert.Subject(settings.Cluster));
+        var subject = alert.Subject(settings.Cluster);
+        log.LogInformation("Sending an alert: {Subject}", subject);
         _waiting[severity] = new(alert, ids.Next(), time.GetUtcNow());
     }
 

@@ -20,18 +20,19 @@ public sealed class AlertLog(BoardDatabase database, ChangeFeed feed, WriteBatch
     {
         if (!feed.Has(CoreTables.SentAlert))
             return [];
-        var sql = $"SELECT severity, about, kind, title, lasts, sender, sent_at FROM sent_alert ORDER BY id DESC LIMIT {MaxRows}";
+        const string Columns = "severity, about, kind, reason_hash, title, lasts, sender, sent_at";
+        var sql = $"SELECT {Columns} FROM sent_alert ORDER BY id DESC LIMIT {MaxRows}";
         try
         {
             var rows = await database.ReadAsync(
-                c => c.Query<(string Severity, string About, string Kind, string Title, bool Lasts, string Sender, long At)>(sql),
+                c => c.Query<(string Severity, string About, string Kind, string Hash, string Title, bool Lasts, string By, long At)>(sql),
                 cancel
             );
             return
             [
                 .. from row in rows
                 let at = DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(row.At, 0, LastTime))
-                select new AlertNote(new(row.Severity, row.About, row.Kind), row.Title, row.Lasts, row.Sender, at),
+                select new AlertNote(new(row.Severity, row.About, row.Kind, row.Hash), row.Title, row.Lasts, row.By, at),
             ];
         }
         catch (Exception e) when (JobFailures.IsExpected(e))
@@ -62,7 +63,7 @@ public sealed class AlertLog(BoardDatabase database, ChangeFeed feed, WriteBatch
     {
         const int Max = CoreTables.MaxAlertTitle - 1; // a cut adds a character
         var (kind, title) = (UserText.Cut(note.Key.Kind, Max), UserText.Cut(note.Title, Max));
-        var at = note.At.ToUnixTimeMilliseconds();
-        return new(id, CoreTables.SentAlert, [note.Key.Severity, note.Key.Node, kind, title, note.Lasts, note.Sender, at]);
+        var (key, at) = (note.Key, note.At.ToUnixTimeMilliseconds());
+        return new(id, CoreTables.SentAlert, [key.Severity, key.Node, kind, key.ReasonHash, title, note.Lasts, note.Sender, at]);
     }
 }

@@ -9,7 +9,8 @@ public static class Severity
 
 /// <summary>What counts as the same finding in two reports.</summary>
 /// <param name="Node">Empty for the whole ring.</param>
-public readonly record struct FindingKey(string Severity, string Node, string Kind);
+/// <param name="ReasonHash">Empty, unless another reason makes it another finding.</param>
+public readonly record struct FindingKey(string Severity, string Node, string Kind, string ReasonHash = "");
 
 /// <summary>The last that operators were told about a finding.</summary>
 /// <param name="Title">Its name in <c>status</c>.</param>

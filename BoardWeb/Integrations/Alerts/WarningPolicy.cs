@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Connect.Node.Ring;
 
 namespace Connect.BoardWeb.Integrations.Alerts;
@@ -48,12 +50,14 @@ public sealed class WarningPolicy(string node, TimeSpan delay, TimeSpan settle, 
 
     private RingProblem[] Warnings(FindingKey[] keys) => FindingHistory.Sorted(keys.SelectMany(key => _seen[key].Findings));
 
-    private bool IsAnnounced(FindingKey key) => ProblemKind.Of(key.Kind) is { } kind && Announced.Contains(kind);
+    private static bool IsAnnounced(FindingKey key) => key.ReasonHash.Length > 0;
+
+    private static string HashOf(string reason) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(reason)), 0, 8);
 
     private bool HasEnded(FindingKey key) => _seen[key].Absent >= delay * (IsAnnounced(key) ? Passing : Remembered);
 
     /// <returns>The number of delays for which the warning must last.</returns>
-    private int WaitOf(FindingKey key, RingReport report)
+    private static int WaitOf(FindingKey key, RingReport report)
     {
         if (IsAnnounced(key))
             return 0;
@@ -70,9 +74,11 @@ public sealed class WarningPolicy(string node, TimeSpan delay, TimeSpan settle, 
         // While all nodes have the same warning, status shows it once for the ring. That is no new warning.
         var present = (
             from warning in report.Warnings
-            where ProblemKind.Of(warning.Problem) is { } kind && (ProblemKind.Reminded.Contains(kind) || Announced.Contains(kind))
+            let kind = ProblemKind.Of(warning.Problem)
+            where kind is not null && (ProblemKind.Reminded.Contains(kind) || Announced.Contains(kind))
+            let hash = Announced.Contains(kind!) ? HashOf(warning.Reason) : ""
             from name in warning.Node.Length > 0 ? [warning.Node] : Array.ConvertAll(members, n => n.Name)
-            select (Key: new FindingKey(Severity.Warning, name, warning.Problem), Warning: warning)
+            select (Key: new FindingKey(Severity.Warning, name, warning.Problem, hash), Warning: warning)
         ).ToLookup(found => found.Key, found => found.Warning);
         var told = sent.Lasting(Severity.Warning);
         foreach (var key in present.Select(found => found.Key).Concat(told.Keys))
