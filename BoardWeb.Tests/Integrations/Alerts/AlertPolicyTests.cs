@@ -205,6 +205,30 @@ public sealed partial class AlertPolicyTests
         Assert.Equal(["Problem:", "Resolved:", "Problem:"], _sent.Select(subject => subject.Split(' ')[2]));
     }
 
+    [Fact]
+    public void Two_senders_that_see_each_other_as_down_do_not_keep_contradicting_each_other()
+    {
+        var (ofFirst, ofSecond) = (Report(Down("n2", "daemon")), Report(Down("n1", "daemon")));
+        for (var i = 0; i < 24 * Hour / Look.Seconds; i++)
+        {
+            _second += Look.Seconds;
+            _now += Look;
+            Step("n1", ofFirst);
+            Step("n2", ofSecond);
+        }
+        Assert.InRange(_sent.Count, 2, 6);
+        Assert.All(_boards.Values, board => Assert.Equal(2, board.Sent.Lasting(Severity.Problem).Count));
+    }
+
+    [Fact]
+    public void A_note_is_not_saved_again_if_its_write_has_arrived_without_an_answer()
+    {
+        var sent = new SentAlerts("n1");
+        sent.Note(new(Severity.Problem, "n3", "a kind"), "a title", lasts: true, _now.AddTicks(1234));
+        sent.Learn([sent.Unsaved[0] with { At = _now }], _now); // rows have whole milliseconds
+        Assert.Empty(sent.Unsaved);
+    }
+
     /// <summary>Moves only the clock, so the seconds in <see cref="_sent"/> go on.</summary>
     private void SkipDays(int days) => _now += TimeSpan.FromDays(days);
 

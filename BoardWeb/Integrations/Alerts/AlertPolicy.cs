@@ -31,7 +31,7 @@ public sealed class AlertPolicy(string node, TimeSpan delay, TimeSpan settle, Se
         Record(report.Problems.ToLookup(KeyOf), told, elapsed);
         FindingKey[] lasting = [.. _seen.Where(s => _turn.IsSender && s.Value.IsPresent && s.Value.Lasted >= delay).Select(s => s.Key)];
         FindingKey[] begun = [.. lasting.Except(told.Keys)];
-        FindingKey[] resolved = [.. told.Values.Where(note => HasEnded(note, report)).Select(note => note.Key)];
+        FindingKey[] resolved = [.. told.Values.Where(note => HasEnded(note, report, now)).Select(note => note.Key)];
         var isReminder = begun.Length == 0 && Array.Exists(lasting, key => told[key].IsOld(now));
         if ((begun.Length + resolved.Length == 0 && !isReminder) || _turn.IsTooSoon)
             return null;
@@ -43,7 +43,7 @@ public sealed class AlertPolicy(string node, TimeSpan delay, TimeSpan settle, Se
         foreach (var key in resolved)
         {
             sent.Note(key, told[key].Title, lasts: false, now);
-            _seen[key].Endings++;
+            _seen[key].NoteEnd(delay);
         }
         return new(Problems(begun), Problems(continuing), Problems(resolved)) { IsReminder = isReminder };
 
@@ -53,14 +53,15 @@ public sealed class AlertPolicy(string node, TimeSpan delay, TimeSpan settle, Se
             _seen[key].Findings is { Length: > 0 } found ? found : [new(key.Node, told[key].Title, "", "")];
     }
 
-    /// <summary>The sender stands in for a node that is down, or that has not reported the end for too long.</summary>
-    private bool HasEnded(AlertNote note, RingReport report)
+    /// <summary>The sender stands in for a node that is down, or that has not reported the end for too long. If that node reports the
+    /// problem again, it sees another ring. The sender then leaves the end to it, or both would send an alert every minute.</summary>
+    private bool HasEnded(AlertNote note, RingReport report, DateTimeOffset now)
     {
         var history = _seen[note.Key];
         if (history.Absent < delay * (FindingHistory.ShortGap << Math.Min(history.Endings, MaxDoublings)))
             return false;
         var isLeftOver = history.Absent >= delay * Remembered || !report.Nodes.Any(n => n.Name == note.Sender && AlertTurn.CanSend(n));
-        return note.Sender == node || (_turn.IsSender && isLeftOver);
+        return note.Sender == node || (_turn.IsSender && isLeftOver && (!history.IsEndReported || note.IsOld(now)));
     }
 
     private void Record(ILookup<FindingKey, RingProblem> present, Dictionary<FindingKey, AlertNote> told, TimeSpan elapsed)

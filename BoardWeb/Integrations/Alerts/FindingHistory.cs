@@ -18,7 +18,17 @@ internal sealed class FindingHistory
     public TimeSpan Absent { get; private set; }
 
     /// <summary>How often this node has reported its end.</summary>
-    public int Endings { get; set; }
+    public int Endings { get; private set; }
+
+    /// <summary>This node has reported its end, and has not seen it since.</summary>
+    public bool IsEndReported { get; private set; }
+
+    public void NoteEnd(TimeSpan delay)
+    {
+        Endings++;
+        IsEndReported = true;
+        Absent = delay * ShortGap; // so it is not forgotten at once
+    }
 
     /// <param name="found">Empty if the report does not have it.</param>
     /// <param name="elapsed">The time since the previous report.</param>
@@ -29,6 +39,7 @@ internal sealed class FindingHistory
         {
             Lasted += Findings.Length > 0 && Absent < delay * ShortGap ? elapsed : TimeSpan.Zero;
             (Findings, Absent) = (found, TimeSpan.Zero);
+            IsEndReported = false;
             return;
         }
         Absent += elapsed;

@@ -42,6 +42,7 @@ public sealed class SentAlerts(string node)
     /// <summary>The note replaces the known one even if this node's clock is behind.</summary>
     public void Note(FindingKey key, string title, bool lasts, DateTimeOffset now)
     {
+        now = DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds()); // as in its row
         var at = _latest.TryGetValue(key, out var known) && known.At >= now && !known.IsOld(now) ? known.At.AddMilliseconds(1) : now;
         _latest[key] = new(key, title, lasts, node, at);
         _unsaved.Add(key);
@@ -54,7 +55,8 @@ public sealed class SentAlerts(string node)
     {
         foreach (var note in saved.Where(note => note.At - now < AlertNote.RemindAfter))
         {
-            if (_latest.TryGetValue(note.Key, out var known) && known.At >= note.At)
+            // Its own note is among them if a write has arrived without an answer.
+            if (_latest.TryGetValue(note.Key, out var known) && known.At >= note.At && known != note)
                 continue;
             _latest[note.Key] = note;
             _unsaved.Remove(note.Key);
