@@ -102,8 +102,10 @@ public sealed class AlertDelivery(
             sending.Reached[hook.Id] = true;
         else
             log.LogWarning("Webhook {Webhook} at {Host} did not accept an alert: {Reason}", hook.Id, hook.Host, answer.Note);
+        // The slow attempts can go on for years, and would each add a row.
+        var isListed = answer.IsAccepted || sending.Attempts < MaxAttempts;
         // An earlier release would count failed warnings against the webhook, and disable it.
-        if (!alert.IsWarning || writes.AllHave(CoreTables.SentAlert.Step))
+        if (isListed && (!alert.IsWarning || writes.AllHave(CoreTables.SentAlert.Step)))
             await RecordAsync(sending, hook, answer);
         return !answer.IsAccepted;
     }
