@@ -49,6 +49,7 @@ public sealed class DiskCheckTests
 
     [Theory]
     [InlineData(0, 0, null, null)]
+    [InlineData(100_000, -1, null, null)]
     [InlineData(100_000, 10_000, null, null)]
     [InlineData(100_000, 9_000, "disk has few free inodes", null)]
     [InlineData(100_000, 0, null, "its disk is full")]

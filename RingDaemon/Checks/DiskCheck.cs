@@ -50,7 +50,7 @@ public sealed class DiskCheck(NodeSettings settings, TimeProvider time) : INodeC
     internal CheckResult Judge(string folder, DiskSpace space)
     {
         RingProblem[] ofBytes = OfBytes(folder, space) is { } warning ? [warning] : [];
-        if (space.Inodes <= 0 || space.FreeInodes >= Math.Min(space.Inodes / LowShare, AmpleInodes))
+        if (space.Inodes <= 0 || space.FreeInodes < 0 || space.FreeInodes >= Math.Min(space.Inodes / LowShare, AmpleInodes))
             return new([], ofBytes);
         var reason = $"{space.FreeInodes} of {space.Inodes} inodes are free in {folder}, and each new file needs one";
         return space.FreeInodes < MinInodes

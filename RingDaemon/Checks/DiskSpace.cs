@@ -5,6 +5,7 @@ namespace Connect.RingDaemon.Checks;
 
 /// <summary>The size of a file system, and what a user other than root can still use of it.</summary>
 /// <param name="Inodes">Each file needs one. Zero if the file system has no such limit, like Btrfs.</param>
+/// <param name="FreeInodes">Negative if the file system does not know, like CephFS.</param>
 internal sealed record DiskSpace(long Bytes, long FreeBytes, long Inodes = 0, long FreeInodes = 0)
 {
     /// <summary>Positions in <c>struct statvfs</c> of 64-bit Linux, in words of eight bytes.</summary>
