@@ -301,6 +301,14 @@ public sealed class RingSettingsTests : IDisposable
         Assert.Null(OptionalSettings.Of(Set(ring, "silent=true")).AlertPingUrl);
     }
 
+    [Fact]
+    public void The_browser_cannot_set_the_address_of_the_watcher()
+    {
+        var change = new SettingsChange(new Dictionary<string, string> { ["alertPingUrl"] = "https://hc.example/" }) { FromBrowser = true };
+        var refusal = Assert.Throws<SettingsException>(() => RingSettingsEdit.Apply(RingSettings.Empty, change, "n1", default));
+        Assert.Contains("The browser cannot change alertPingUrl", refusal.Message, StringComparison.Ordinal);
+    }
+
     internal static RingSettings Set(RingSettings ring, string words, string node = "n1", DateTimeOffset? at = null)
     {
         var values = words.Split(' ').Select(word => word.Split('=', 2)).ToDictionary(pair => pair[0], pair => pair[1]);

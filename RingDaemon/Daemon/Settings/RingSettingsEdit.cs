@@ -40,6 +40,9 @@ public static class RingSettingsEdit
             else
                 GroupOf(name)[key] = Clean(name, value);
         }
+        // The nodes call this address also in a private network.
+        if (change.FromBrowser && groups.ContainsKey(RingSettings.AlertPingUrl))
+            throw new SettingsException($"The browser cannot change {RingSettings.AlertPingUrl}. Use connect settings set.");
         if (change.FromBrowser)
             foreach (var (group, values) in groups)
                 RequireKnownProvider(group, values.GetValueOrDefault("tokenUrl"), ring.ValuesOf(group).GetValueOrDefault("tokenUrl"));
