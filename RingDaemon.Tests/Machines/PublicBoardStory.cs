@@ -150,7 +150,7 @@ public sealed class PublicBoardStory(ITestOutputHelper output) : MachineStory(ou
     {
         // The ring's short-lived certificate was not renewed while the name led nowhere. An open problem gets no second alert.
         await StatusAsync(Third, status => status.Problems.All(p => !p.Problem.Contains("certificate", StringComparison.Ordinal)));
-        await UntilAsync(() => Task.FromResult(!_mails.To("ops@example.org")[^1].TextBody!.Split('\n').Any(IsOpenCertificateProblem)));
+        await UntilAsync(() => Task.FromResult(!LastAboutProblems().Split('\n').Any(IsOpenCertificateProblem)));
         var earlier = _mails.To("ops@example.org").Count;
         var (chain, key) = Issuer.Issue("short", [Name], TimeSpan.FromDays(3));
         await Second.RunAsync($"{Copy(chain, "/root/short.crt")}; {Copy(key, "/root/short.key")}");
@@ -181,6 +181,9 @@ public sealed class PublicBoardStory(ITestOutputHelper output) : MachineStory(ou
 
     private static bool IsOpenCertificateProblem(string line) =>
         line.Split(':')[0] is "Problem" or "Not resolved yet" && line.Contains("certificate", StringComparison.Ordinal);
+
+    private string LastAboutProblems() =>
+        _mails.To("ops@example.org").Last(mail => !mail.Subject!.Contains("] Warning: ", StringComparison.Ordinal)).TextBody!;
 
     private bool HasAlert(string problem, int skipped = 0) =>
         _mails.To("ops@example.org").Skip(skipped).Any(mail => mail.TextBody!.Contains($"Problem: {problem}"));
