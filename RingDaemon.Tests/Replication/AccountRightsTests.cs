@@ -131,6 +131,8 @@ public sealed class AccountRightsTests(TestServers servers)
         (Board, null, "CALL connect.allow_addresses('')"),
         (Board, null, "CALL connect.delete_row('post', '')"),
         (Board, null, "CALL connect.grow_buffer_pool(0)"),
+        (Board, Engine.MariaDB, "CALL connect.set_position('')"),
+        (Peer, Engine.MariaDB, "CALL connect.set_position('')"),
         (Repair, null, "SELECT id FROM connect.post"),
         (Repair, null, "CALL connect.restore_account('connect_board', 'Aa1_xxxxxxxx')"),
         (Board, null, "CALL connect.restore_daemon('connect_daemon', 'Aa1_xxxxxxxx')"),

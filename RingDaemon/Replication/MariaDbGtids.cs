@@ -26,10 +26,10 @@ internal static class MariaDbGtids
     /// <summary>Resets the binary log and sets both positions. <c>gtid_slave_pos</c> is where replication continues.
     /// <c>gtid_binlog_state</c> records that earlier transactions cannot be sent; without it a replica that lacks them could connect and
     /// would silently skip them. Replication must be stopped.</summary>
-    public static void Stand(DbConnection connection, string position)
+    public static void Stand(DbConnection connection, string schema, string position)
     {
         connection.Execute("RESET MASTER");
         connection.Execute("SET GLOBAL gtid_binlog_state = @position", new { position });
-        connection.Execute("SET GLOBAL gtid_slave_pos = @position", new { position });
+        MariaDbPosition.Set(connection, schema, position);
     }
 }

@@ -14,14 +14,14 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     private const string NoParallelAppliers = "SET GLOBAL slave_parallel_threads = 0";
 
     private readonly bool _usesSecondSource = settings.SecondSource;
+    private readonly MariaDbChannels _channels = new();
 
     private protected override IReadOnlyList<RequiredSetting> Wanted => RequiredSettings.MariaDb;
 
-    private protected override ReplicaStatus ReadStatus(DbConnection connection) =>
-        StatusOf(ReplicaRow.Read(connection, "SHOW SLAVE STATUS"));
+    private protected override ReplicaStatus ReadStatus(DbConnection connection) => StatusOf(_channels.Read(connection));
 
     private protected override ReplicaStatus ReadSecondStatus(DbConnection connection) =>
-        StatusOf(ReplicaRow.Read(connection, "SHOW ALL SLAVES STATUS", second: true));
+        StatusOf(_channels.Read(connection, second: true));
 
     private static ReplicaStatus StatusOf(ReplicaRow? row) =>
         row?.ToStatus(
@@ -44,20 +44,20 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
         return NewestLog.Read(answers);
     }
 
-    private protected override void StopReceiver(DbConnection connection) => connection.Execute("STOP SLAVE IO_THREAD");
+    private protected override void StopReceiver(DbConnection connection) => _channels.Stop(connection, "STOP SLAVE IO_THREAD");
 
     private protected override bool Drain(DbConnection connection, TimeSpan limit, CancellationToken cancel)
     {
-        var row = ReplicaRow.Read(connection, "SHOW SLAVE STATUS");
+        var row = _channels.Read(connection);
         if (row is not null && row["Slave_IO_Running"] != "No")
         {
             StopReceiver(connection);
-            row = ReplicaRow.Read(connection, "SHOW SLAVE STATUS");
+            row = _channels.Read(connection);
         }
         var since = Stopwatch.GetTimestamp();
         // Gtid_IO_Pos counts only complete transactions; a partial one is fetched again from the next source. It also counts own
         // transactions that returned through the ring. These are not applied again but are in the binary log.
-        for (; row is not null && row["Slave_SQL_Running"] == "Yes"; row = ReplicaRow.Read(connection, "SHOW SLAVE STATUS"))
+        for (; row is not null && row["Slave_SQL_Running"] == "Yes"; row = _channels.Read(connection))
         {
             var received = GtidSet.Parse(Engine.MariaDB, row["Gtid_IO_Pos"]);
             var missing = received.Except(GtidSet.Parse(Engine.MariaDB, MariaDbDialect.ExecutedText(connection)));
@@ -74,7 +74,7 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
 
     private protected override void Point(DbConnection connection, ServerAddress source, Account replication, ServerTls tls, long lacking)
     {
-        connection.Execute("STOP SLAVE");
+        _channels.Stop(connection, "STOP SLAVE");
         RemoveSecond(connection);
         if (_usesSecondSource && HasParallelAppliers(connection))
             connection.Execute(NoParallelAppliers);
@@ -89,7 +89,7 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
         if (HasParallelAppliers(connection)) // the first channel is older than the setting
         {
             Drain(connection, TimeSpan.FromSeconds(1), CancellationToken.None);
-            connection.Execute($"STOP SLAVE; {NoParallelAppliers}; START SLAVE");
+            _channels.Stop(connection, $"STOP SLAVE; {NoParallelAppliers}; START SLAVE");
         }
         ChangeSource(connection, ReplicaRow.SecondChannel, source, replication, tls);
         try
@@ -111,14 +111,13 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     private protected override void RemoveSecond(DbConnection connection)
     {
         if (ReadSecondStatus(connection).Source is not null)
-            connection.Execute($"STOP SLAVE '{ReplicaRow.SecondChannel}'; RESET SLAVE '{ReplicaRow.SecondChannel}' ALL");
+            _channels.Stop(connection, $"STOP SLAVE '{ReplicaRow.SecondChannel}'; RESET SLAVE '{ReplicaRow.SecondChannel}' ALL");
     }
 
     private static void ChangeSource(DbConnection connection, string channel, ServerAddress source, Account replication, ServerTls tls)
     {
         // Use current_pos, because own transactions are only in the binary log. With slave_pos the source would send this server's whole
-        // history. Writing the merged position to gtid_slave_pos would work too, but can crash MariaDB 10.11.19 (signal 11 in
-        // rpl_slave_state::gtid_grab_pending_delete_list).
+        // history. Writing the merged position to gtid_slave_pos would work too, but interrupts acknowledgements (see MariaDbPosition).
         connection.Execute(
             $"""
             CHANGE MASTER '{channel}' TO MASTER_HOST=@host, MASTER_PORT={source.Port}, MASTER_USER=@user, MASTER_PASSWORD=@password,
@@ -141,9 +140,8 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     }
 
     /// <summary>Restores gtid_slave_pos from the binary log if somebody emptied it by hand. Otherwise the source would be asked for
-    /// transactions that it purged long ago. It is set only in this case, because setting it can crash the server (see <see
-    /// cref="Point"/>).</summary>
-    private static void RestorePosition(DbConnection connection)
+    /// transactions that it purged long ago. It is set only in this case, because that ends the sessions of other nodes.</summary>
+    private void RestorePosition(DbConnection connection)
     {
         var (slave, binlog, domain) = connection.QuerySingle<(string, string, string)>(
             "SELECT @@GLOBAL.gtid_slave_pos, @@GLOBAL.gtid_binlog_pos, CAST(@@GLOBAL.gtid_domain_id AS CHAR)"
@@ -151,15 +149,18 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
         var logged = GtidSet.Parse(Engine.MariaDB, binlog);
         if (GtidSet.Parse(Engine.MariaDB, slave).Contains(logged.Except(logged.Only(domain))))
             return;
-        connection.Execute("SET GLOBAL gtid_slave_pos = @position", new { position = MariaDbGtids.Merge(binlog, slave) });
+        MariaDbPosition.Set(connection, Schema, MariaDbGtids.Merge(binlog, slave));
     }
 
     private protected override void Filter(DbConnection connection, ReplicationFilter filter)
     {
-        StopReplication(connection, "STOP SLAVE; STOP ALL SLAVES", (beside, _) => EndForeignChange(beside));
+        _channels.Stop(
+            connection,
+            () => StopReplication(connection, "STOP SLAVE; STOP ALL SLAVES", (beside, _) => EndForeignChange(beside))
+        );
         RemoveSecond(connection);
         SetFilter(connection, filter);
-        if (ReplicaRow.Read(connection, "SHOW SLAVE STATUS") is not { } row)
+        if (_channels.Read(connection) is not { } row)
             return;
         // Without a heartbeat period, the server would go back to its default, which is longer.
         if (row.Restrictions is not null)
@@ -188,10 +189,10 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
 
     private protected override void Forget(DbConnection connection)
     {
-        connection.Execute("STOP SLAVE");
+        _channels.Stop(connection, "STOP SLAVE");
         RemoveSecond(connection);
         connection.Execute("RESET SLAVE ALL"); // keeps gtid_slave_pos
     }
 
-    private protected override void Adopt(DbConnection connection, string position) => MariaDbGtids.Stand(connection, position);
+    private protected override void Adopt(DbConnection connection, string position) => MariaDbGtids.Stand(connection, Schema, position);
 }

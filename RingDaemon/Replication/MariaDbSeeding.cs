@@ -69,7 +69,7 @@ public sealed class MariaDbSeeding(NodeSettings settings, Account daemon) : Seed
             var notCopied = new ForeignTables(from, to, Schema).Copy(cancel);
             to.Execute("STOP SLAVE");
             to.Execute("RESET SLAVE ALL");
-            MariaDbGtids.Stand(to, position);
+            MariaDbGtids.Stand(to, Schema, position);
             return new(SeedOutcome.Done, GtidSet.Parse(Engine.MariaDB, position), rows) { NotCopied = notCopied };
         }
         finally

@@ -26,13 +26,12 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
     /// <summary>The time that replication gets to stop by itself, and the pause between two attempts to help. 100 ms.</summary>
     private static readonly TimeSpan StopMayTake = TimeSpan.FromMilliseconds(100);
 
-    private static readonly TimeSpan WaitSlice = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly IDialect _dialect;
     private readonly bool _tls;
     private readonly Database _questions;
     private readonly Database _changes;
-    private readonly Database _waits;
     private readonly SemaphoreSlim _changing = new(1, 1);
 
     /// <summary>The newest log at the last look, and the GTIDs at its beginning.</summary>
@@ -45,7 +44,6 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
             new(new ServerAddress(settings.LocalHost, settings.Port), daemon, schema: null, settings.ServerTls(), threads, driverSeconds);
         _questions = Connect(threads: 2, driverSeconds: 2);
         _changes = Connect(threads: 1, driverSeconds: 10);
-        _waits = Connect(threads: 4, driverSeconds: 2);
     }
 
     private protected string Schema { get; }
@@ -259,31 +257,25 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
             cancel
         );
 
+    /// <remarks>It polls, because a wait in the server would forbid to set the position (<see cref="MariaDbPosition"/>).</remarks>
     public async Task<bool> WaitForAsync(GtidSet position, TimeSpan timeout, CancellationToken cancel = default)
     {
         var since = Stopwatch.GetTimestamp();
-        var origin = (await IdentityAsync(cancel)).Origin;
-        while (true)
+        GtidSet Committed(DbConnection connection) =>
+            _dialect.WaitAndRead(connection, GtidSet.Empty(position.Engine), ownOrigin: null, PollInterval, new(Schema, []));
+        while (!(await AskAsync(Committed, cancel)).Contains(position))
         {
-            var left = timeout - Stopwatch.GetElapsedTime(since);
-            var slice = left < WaitSlice ? left : WaitSlice;
-            var executed = await _waits.RunAsync(
-                connection => _dialect.WaitAndRead(connection, position, origin, slice, new(Schema, [])),
-                slice + Deadline,
-                cancel
-            );
-            if (executed.Contains(position))
-                return true;
             if (Stopwatch.GetElapsedTime(since) >= timeout)
                 return false;
+            await Task.Delay(PollInterval, cancel);
         }
+        return true;
     }
 
     public void Dispose()
     {
         _questions.Dispose();
         _changes.Dispose();
-        _waits.Dispose();
         _changing.Dispose();
         GC.SuppressFinalize(this);
     }

@@ -60,10 +60,10 @@ internal sealed class ReplicaRow
 
     /// <summary>Null if the channel has no source.</summary>
     public static ReplicaRow? Read(DbConnection connection, string statement, bool second = false) =>
-        connection
-            .Query(statement)
-            .Select(columns => new ReplicaRow((IDictionary<string, object>)columns))
-            .FirstOrDefault(row => row.IsSecond == second);
+        ReadAll(connection, statement).FirstOrDefault(row => row.IsSecond == second);
+
+    public static IReadOnlyList<ReplicaRow> ReadAll(DbConnection connection, string statement) =>
+        [.. connection.Query(statement).Cast<IDictionary<string, object>>().Select(columns => new ReplicaRow(columns))];
 
     public ReplicaStatus ToStatus(string host, string port, string receiver, string applier, string lag, string received, string readUpTo)
     {

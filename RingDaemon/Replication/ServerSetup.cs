@@ -39,6 +39,7 @@ public static class ServerSetup
                 .Concat(DropOfAnonymous(engine, schema))
                 .Concat(EndOfSessions(engine, schema, accounts))
                 .Concat(EndOfForeignChange(engine, schema))
+                .Concat(ChangeOfPosition(engine, schema, accounts))
                 .Concat(ListOfTriggers(engine, schema))
                 .Concat(Procedure(engine, $"`{schema}`.{BufferPoolSize.Procedure}", "wanted BIGINT UNSIGNED", BufferPoolSize.Body))
                 .Concat(Procedure(engine, $"`{schema}`.{AccountChecksum.Procedure}", "", AccountChecksum.Body(engine)))
@@ -193,6 +194,12 @@ public static class ServerSetup
                     + "IF applier IS NOT NULL THEN KILL applier; END IF;"
             );
 
+    private static IEnumerable<string> ChangeOfPosition(Engine engine, string schema, DatabaseAccounts accounts)
+    {
+        var body = MariaDbPosition.Body(Plain(accounts.Peer.User));
+        return engine == Engine.MariaDB ? Procedure(engine, $"`{schema}`.{MariaDbPosition.Procedure}", "wanted TEXT", body) : [];
+    }
+
     /// <summary>A procedure that runs with all rights. Only the daemon's accounts can call it.</summary>
     private static IEnumerable<string> Procedure(Engine engine, string name, string parameters, string body)
     {
@@ -300,6 +307,7 @@ public static class ServerSetup
                     .. procedures,
                     Execute(AccountPasswords.EndSessionsProcedure),
                     Execute(MariaDbDialect.EndForeignChangeProcedure),
+                    Execute(MariaDbPosition.Procedure),
                 ]
         );
         yield return (accounts.Repair, [Execute(AccountPasswords.RestoreDaemonProcedure)]);
