@@ -102,6 +102,8 @@ internal sealed partial class LogReplay(string folder) : IDisposable
 
     private string[] Files()
     {
+        if (!Path.Exists(folder))
+            throw new BackupException($"The folder {folder} does not exist. Check its name, and that its drive is mounted.");
         var all = Directory.Exists(folder) ? Directory.GetFiles(Path.GetFullPath(folder)) : [];
         string[] logs = [.. all.Where(f => LogName().IsMatch(Path.GetFileName(f))).OrderBy(f => f.Length).ThenBy(f => f)];
         return logs.Length > 0

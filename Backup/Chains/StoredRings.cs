@@ -31,6 +31,7 @@ internal static class StoredRings
     /// <exception cref="BackupException">There is no such ring, or there are several.</exception>
     public static async Task<string> ChooseAsync(IBackupStore store, string? wanted, CancellationToken cancel)
     {
+        store.RequireExisting();
         var rings = await AllAsync(store, cancel);
         if (rings.Count == 0)
             throw new BackupException($"{store.Locate("")} contains no backup. Name a backup's file, or the folder with it.");

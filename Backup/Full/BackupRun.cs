@@ -85,6 +85,7 @@ internal sealed class BackupRun(NodeSettings node, IBackupStore store, Passphras
     /// <exception cref="BackupException">That one cannot be restored.</exception>
     public async Task<BackupReport> PruneAsync(string ring, bool dryRun, CancellationToken cancel)
     {
+        store.RequireExisting();
         var chain = await Chain.OpenAsync(store, ring, passphrase, cancel);
         if (chain.Fulls is not [var newest, ..])
             throw new BackupException($"{store.Locate("")} has no full backup of this board, whose ring is {ring}. Nothing was deleted.");

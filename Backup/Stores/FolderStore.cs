@@ -15,6 +15,19 @@ internal sealed class FolderStore(string folder) : IBackupStore
 
     public string Locate(string name) => Path.Combine(_folder, name);
 
+    /// <remarks><see cref="Directory.Exists"/> would also deny a folder to which this user has no access.</remarks>
+    public void RequireExisting()
+    {
+        try
+        {
+            _ = File.GetAttributes(_folder);
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            throw new BackupException($"The folder {_folder} does not exist. Check its name, and that its drive is mounted.", e);
+        }
+    }
+
     public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancel) => ListAsync("", cancel);
 
     public Task<IReadOnlyList<string>> ListAsync(string inner, CancellationToken cancel) =>

@@ -12,6 +12,10 @@ internal interface IBackupStore : IDisposable
     /// <summary>The path or URL of a file, for people. With an empty name, that of the place.</summary>
     string Locate(string name);
 
+    /// <summary>For commands that read backups, to which a mistyped folder would look like an empty one.</summary>
+    /// <exception cref="Support.BackupException">The place is a folder that does not exist.</exception>
+    void RequireExisting() { }
+
     /// <summary>The names of all files; empty if the place does not exist yet.</summary>
     Task<IReadOnlyList<string>> ListAsync(CancellationToken cancel);
 

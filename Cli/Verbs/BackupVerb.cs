@@ -144,6 +144,7 @@ internal static class BackupVerb
     )
     {
         using var store = target.Place.Open(SilentProgress.Instance);
+        store.RequireExisting();
         List<RingListing> rings = [];
         var isWrong = true;
         foreach (var ring in await StoredRings.AllAsync(store, cancel))
