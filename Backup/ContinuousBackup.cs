@@ -6,6 +6,7 @@ using Connect.Backup.Stores;
 using Connect.Backup.Support;
 using Connect.Node;
 using Connect.Node.Ring;
+using Connect.Node.Security;
 using Connect.Node.Settings;
 
 namespace Connect.Backup;
@@ -20,6 +21,8 @@ internal sealed class ContinuousBackup(TextWriter log) : IRingProgress
 
     /// <summary>What the current step has last said, such as why it repeats a request.</summary>
     private volatile string? _doing;
+
+    private TextWriter Log => log;
 
     /// <summary>Returns when it is cancelled.</summary>
     /// <param name="remembered">What earlier senders have put into the target; null if that is not known.</param>
@@ -45,12 +48,14 @@ internal sealed class ContinuousBackup(TextWriter log) : IRingProgress
             Ring = new DaemonWitness(node),
         };
         var losses = new LossWatch(node, searched, passphrase, new DaemonWitness(node), view);
+        var takeovers = new TakeoverWatch(searched, passphrase, view);
         using var end = new CancellationTokenSource();
         await using var stopping = cancel.Register(() => end.CancelAfter(StopTakes));
         await Task.WhenAll(
             RepeatAsync(() => view.RefreshAsync(withLag: true, cancel), 3 * RunSender.Every, cancel),
             RepeatAsync(ReportAsync, RunSender.Every, cancel),
             RepeatAsync(() => losses.StepAsync(sender, RequireCurrentAsync, cancel), RunSender.Every, cancel),
+            RepeatAsync(WatchTakeoversAsync, RunSender.Every, cancel),
             RepeatAsync(() => backup.TryAsync(StepAsync, end.Token), interval, cancel)
         );
         if (!end.IsCancellationRequested)
@@ -62,9 +67,23 @@ internal sealed class ContinuousBackup(TextWriter log) : IRingProgress
             await sender.StepAsync(stop);
         }
 
+        async Task WatchTakeoversAsync()
+        {
+            if (sender.OwnRing is not { } ring)
+                return;
+            try
+            {
+                await takeovers.StepAsync(ring, RingSettingsFile.Of(node), cancel);
+            }
+            catch (Exception e) when (!cancel.IsCancellationRequested && backup._fault is null)
+            {
+                await backup.Log.WriteLineAsync($"The notes about takeovers in the target cannot be read or written: {e.Message}");
+            }
+        }
+
         Task ReportAsync()
         {
-            var state = sender.Report();
+            var state = sender.Report() with { Takeover = takeovers.Report };
             state = state with { Target = target.Address, Fault = backup._fault ?? state.Fault, Lacked = losses.Lacked };
             return BackupSource.DaemonOf(node).PostAsync("/v1/backups/sender", DaemonJson.Write(state), cancel);
         }

@@ -78,7 +78,9 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
     public async Task<BackupReport> RestoreAsync(IRestoreTarget target, bool dryRun, CancellationToken cancel)
     {
         var choice = await ChooseAsync(target, cancel);
-        var watched = await Task.WhenAll(RingsToWatch(choice).Select(ring => RingActivity.BeginAsync(_store, ring, cancel)));
+        var earlier = await Replacement.LastAsync(_store, Kind == RestoreKind.TakeOver ? choice : null, passphrase, cancel);
+        var suspects = await RingsToWatchAsync(choice, earlier, cancel);
+        var watched = await Task.WhenAll(suspects.Select(ring => RingActivity.BeginAsync(_store, ring, cancel)));
         var backup = await OpenAsync(choice, cancel);
         // A refusal should come before the long work. Afterwards, the pieces can have brought files, server ids and settings.
         await target.CheckAsync(backup, (await SettingsAsync(backup, cancel)).Settings, cancel);
@@ -94,7 +96,10 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
             );
         var (taken, toDo) = await SettingsAsync(backup, cancel);
         var isCopy = writes || Kind == RestoreKind.Copy;
-        var settings = taken.For(backup.Header, isCopy);
+        var replaced = Kind == RestoreKind.TakeOver ? Replacement.Of(backup.Header, choice, earlier) : null;
+        var settings = taken.For(backup.Header, isCopy) with { Replaces = replaced };
+        if (earlier is not null && File is null && !choice!.Ancestors.ContainsKey(earlier.GoesOn))
+            toDo.Insert(0, $"The ring {earlier.GoesOn} took over before, and has no backup here. Look for a newer backup elsewhere.");
         await target.CheckAsync(backup, settings, cancel);
         var notes = NotesOf(choice, backup) with
         {
@@ -104,17 +109,12 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
             Settings = Kind == RestoreKind.TakeOver ? [.. taken.Groups.Keys.Where(name => RingSettingName.In(name).Any())] : null,
             ToDo = toDo,
         };
-        return dryRun
-            ? ReportOf(backup, notes) with
-            {
-                DryRun = true,
-            }
-            : ReportOf(backup, notes) with
-            {
-                Board = await target.RestoreAsync(backup, settings, cancel),
-                Verified = true,
-                TokenFile = target.TokenFile,
-            };
+        if (dryRun)
+            return ReportOf(backup, notes) with { DryRun = true };
+        var board = await target.RestoreAsync(backup, settings, cancel);
+        if (replaced is not null && await replaced.TryAnnounceAsync(_store, passphrase, target.RingId, cancel) is { } fault)
+            notes = notes with { ToDo = [fault, .. toDo] };
+        return ReportOf(backup, notes) with { Board = board, Verified = true, TokenFile = target.TokenFile };
     }
 
     public void Dispose()
@@ -124,12 +124,26 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
     }
 
     private static RestoreNotes NotesOf(RingChoice? choice, BackupFile backup) =>
-        new(BackupName.RingOf(backup.Header.RingId)) { NewerRings = choice?.Newer ?? [], Instead = choice?.Instead };
+        new(BackupName.RingOf(backup.Header.RingId))
+        {
+            NewerRings = [.. choice?.Newer.Except(choice.PassedOver) ?? []],
+            Instead = choice?.Instead,
+            PassedOver = choice?.PassedOver ?? [],
+        };
 
-    /// <summary>A board that has replaced the ring must be gone too. With one file, a user may have no right to look at the others.
-    /// </summary>
-    private string[] RingsToWatch(RingChoice? choice) =>
-        choice is null || Kind == RestoreKind.Copy || (File is not null && Kind == RestoreKind.Plain) ? [] : [.. choice.Line];
+    /// <summary>A board that has replaced the ring must be gone too. One that was replaced, and knows it, sends nothing and may run. With
+    /// one file, a user may have no right to look at the others.</summary>
+    /// <param name="earlier">The decision of the last takeover; null if there was none, or if this is none.</param>
+    private async Task<List<string>> RingsToWatchAsync(RingChoice? choice, Succession? earlier, CancellationToken cancel)
+    {
+        if (choice is null || Kind == RestoreKind.Copy || (File is not null && Kind == RestoreKind.Plain))
+            return [];
+        var rings = choice.Line.Union(earlier?.Rings.Where(choice.Ancestors.ContainsKey) ?? []).ToList();
+        foreach (var ring in earlier?.Rings.Where(ring => ring != earlier.GoesOn && ring != choice.Ring) ?? [])
+            if (TakeoverNote.HasYielded(ring, await TakeoverNote.ListAsync(_store, ring, cancel)))
+                rings.Remove(ring);
+        return rings;
+    }
 
     private BackupReport ReportOf(BackupFile backup, RestoreNotes notes) =>
         BackupReport.Of(backup) with

@@ -29,9 +29,10 @@ internal sealed class RingRemoval(IBackupStore store, string ring, IRingProgress
         progress.Doing($"Deleting the backups of the ring {ring}");
         string[] folders = [BackupObjects.FolderPrefix + ring, Run.FolderOf(ring)];
         // The full backups go last, so that the ring is still listed after an interruption.
+        // The notes of takeovers stay, so that the ring learns of them if it ever returns.
         foreach (var folder in (await Run.AllAsync(store, ring, cancel)).Select(run => run.Folder).Concat(folders))
             await ObjectCopies.ForEachAsync(
-                await store.ListAsync(folder, cancel),
+                (await store.ListAsync(folder, cancel)).Where(file => TakeoverNote.In([file]) is []),
                 (file, stop) => new(store.DeleteAsync($"{folder}/{file}", stop)),
                 cancel
             );

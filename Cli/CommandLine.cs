@@ -151,7 +151,14 @@ public static partial class CommandLine
             ),
             (
                 "Back up, restore or move a board",
-                [BackupVerb.Create(), BackupJobVerb.Create(), RestoreVerb.Create(), ExportVerb.Create(), ImportVerb.Create()]
+                [
+                    BackupVerb.Create(),
+                    BackupJobVerb.Create(),
+                    RestoreVerb.Create(),
+                    KeepBoardVerb.Create(),
+                    ExportVerb.Create(),
+                    ImportVerb.Create(),
+                ]
             ),
             (
                 "Repair a node or its data",

@@ -33,6 +33,9 @@ internal sealed class Chain(IBackupStore store, string ring, Passphrase passphra
     /// <summary>The files with a <see cref="LossNote"/>.</summary>
     public List<LossNote.Name> LossNotes { get; } = [];
 
+    /// <summary>With any passphrase, the latest first.</summary>
+    public List<TakeoverNote> TakeoverNotes { get; } = [];
+
     public ChainKey Key =>
         _key ??= ChainKey.Of(ring, passphrase).MaxBy(key => AllRuns.FindLastIndex(run => run.Tag == key.Tag))
             ?? throw new InvalidOperationException("A passphrase has at least one key.");
@@ -48,7 +51,9 @@ internal sealed class Chain(IBackupStore store, string ring, Passphrase passphra
         // In this order, each run's full backup is listed too.
         var runs = await Run.AllAsync(store, ring, cancel);
         var chain = new Chain(store, ring, passphrase) { AllRuns = runs, Fulls = await FullsAsync(store, ring, cancel) };
-        foreach (var file in await store.ListAsync(Run.FolderOf(ring), cancel))
+        var files = await store.ListAsync(Run.FolderOf(ring), cancel);
+        chain.TakeoverNotes.AddRange(TakeoverNote.In(files));
+        foreach (var file in files)
         {
             if (file.EndsWith(Index, StringComparison.Ordinal) && BackupName.OfStem(file.Split('_')[0]) is { } full)
                 chain.Indexes.Add((full, $"{Run.FolderOf(ring)}/{file}"));

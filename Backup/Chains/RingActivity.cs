@@ -63,6 +63,14 @@ internal sealed class RingActivity(IBackupStore store, string ring)
         }
     }
 
+    /// <summary>Whether a file is new or has changed since the previous call. Deleted files do not count.</summary>
+    public async Task<bool> HasWrittenAsync(CancellationToken cancel)
+    {
+        var before = _first.Split(' ');
+        _first = await LookAsync(cancel);
+        return _first.Split(' ', StringSplitOptions.RemoveEmptyEntries).Except(before).Any();
+    }
+
     private async Task<string> LookAsync(CancellationToken cancel)
     {
         var runs = await Run.AllAsync(store, ring, cancel);

@@ -22,6 +22,9 @@ internal sealed record RingListing(
     /// <summary>A file is missing or damaged. Pieces with another passphrase do not count.</summary>
     public bool Damaged { get; init; }
 
+    /// <summary>The ring that goes on in its place after a takeover; null if there is none.</summary>
+    public string? ReplacedBy { get; init; }
+
     /// <summary>The pieces after the newest full backup have another passphrase, so they were not counted.</summary>
     private bool HasUncountedPieces { get; init; }
 
@@ -67,6 +70,7 @@ internal sealed record RingListing(
         return new(chain.Ring, posts, bytes + (index?.ObjectBytes ?? 0), backups, Chain.Join(ranges), faults)
         {
             Pieces = pieces,
+            ReplacedBy = await TakeoverNote.ReadAsync(chain, cancel) is [{ IsReplaced: true } decision, ..] ? decision.GoesOn : null,
             Damaged = faults.Count > unread,
             HasUncountedPieces = pieces == 0 && chain.AllRuns.Except(chain.Runs).Any(run => run.Full == fulls.LastOrDefault()),
         };
@@ -78,6 +82,8 @@ internal sealed record RingListing(
         var posts = Posts is null ? "" : $" Posts: {Posts:N0}.";
         var pieces = HasUncountedPieces ? "To list its later pieces, give their passphrase." : $"Later pieces: {Pieces:N0}.";
         yield return $"Ring {Ring}.{posts} Full backups: {Backups.Count:N0}. {pieces}";
+        if (ReplacedBy is not null)
+            yield return $"  The ring {ReplacedBy} has replaced it.";
         foreach (var range in Reachable)
         {
             var (first, last) = (Chain.LastIn(range, range.From.AddSeconds(1)), Chain.LastIn(range, range.Until));

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using Connect.Backup.Settings;
 using Connect.Node;
@@ -23,7 +22,7 @@ internal sealed class Passphrase(string text)
         DefaultWorkFactor = 17;
 
     /// <summary>A command reads one file several times, and each key takes about a second.</summary>
-    private readonly ConcurrentDictionary<(string Text, string Salt, int WorkFactor), byte[]> _keys = new();
+    private readonly Dictionary<(string Text, string Salt, int WorkFactor), byte[]> _keys = [];
 
     /// <summary>The variable before it was read as a line of Compose's files; null without Compose. A container cannot tell such a
     /// line from a value of <c>-e</c>, which is meant as it is. So this is tried too.</summary>
@@ -73,8 +72,13 @@ internal sealed class Passphrase(string text)
             .Distinct()
             .Select(reading => Key(reading, salt, workFactor));
 
-    private byte[] Key(string reading, byte[] salt, int workFactor) =>
-        _keys.GetOrAdd((reading, Convert.ToHexString(salt), workFactor), _ => Derive(reading, salt, workFactor));
+    /// <remarks>One at a time, because a small machine has the memory for only one.</remarks>
+    private byte[] Key(string reading, byte[] salt, int workFactor)
+    {
+        var name = (reading, Convert.ToHexString(salt), workFactor);
+        lock (_keys)
+            return _keys.TryGetValue(name, out var key) ? key : _keys[name] = Derive(reading, salt, workFactor);
+    }
 
     private static byte[] Derive(string reading, byte[] salt, int workFactor)
     {

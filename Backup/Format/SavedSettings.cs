@@ -7,7 +7,7 @@ namespace Connect.Backup.Format;
 /// <summary>The settings of the ring as backups hold them.</summary>
 internal static class SavedSettings
 {
-    /// <summary>They open the target or the ring, or are renewed by themselves.</summary>
+    /// <summary>They open the target or the ring, are renewed by themselves, or hold only for this ring.</summary>
     private static readonly string[] LeftOut =
     [
         SheetConfirmation.Group,
@@ -15,6 +15,7 @@ internal static class SavedSettings
         RingCertificate.Group,
         RenewalState.Group,
         AcceptedLosses.Group,
+        Succession.Group,
     ];
 
     /// <summary>Somebody who can read a backup must not be able to delete all others with it. So the target's secret key is left out, also

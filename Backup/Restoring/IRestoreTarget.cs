@@ -11,6 +11,9 @@ internal interface IRestoreTarget
     /// <summary>The file that gets the administrator's new token.</summary>
     string TokenFile { get; }
 
+    /// <summary>The id of the new ring, after <see cref="RestoreAsync"/>.</summary>
+    Guid RingId { get; }
+
     /// <summary>The rings that this place has had. A new node can back up its empty board before the restore.</summary>
     Task<Guid[]> OwnRingsAsync(CancellationToken cancel) => Task.FromResult<Guid[]>([]);
 

@@ -12,6 +12,9 @@ internal sealed record RestoreNotes(string Ring)
     /// <summary>The ring that the operator named, if the restore has taken its successor; otherwise null.</summary>
     public string? Instead { get; init; }
 
+    /// <inheritdoc cref="RingChoice.PassedOver"/>
+    public IReadOnlyList<string> PassedOver { get; init; } = [];
+
     /// <summary>The backups were still changing during the restore.</summary>
     public bool OldRingWrites { get; init; }
 
@@ -32,7 +35,10 @@ internal sealed record RestoreNotes(string Ring)
     public IEnumerable<string> Describe(string options)
     {
         if (Instead is not null)
-            yield return $"The ring {Instead} was restored before, as the ring {Ring}. This is that newer board.";
+            yield return $"The ring {Instead} was replaced by the ring {Ring}. This is that board.";
+        foreach (var other in PassedOver)
+            yield return $"Warning: the replaced ring {other} ran beside this one, which lacks the posts that it took meanwhile. "
+                + $"To read them, restore with --ring {other} --copy.";
         if (NewerRings.Count > 0)
             yield return $"Warning: {AboutNewer(Ring, NewerRings)}";
         if (Receivers is null)

@@ -15,6 +15,9 @@ internal sealed record RestoredSettings(IReadOnlyDictionary<string, IReadOnlyDic
     /// <summary>Their author, in place of a node. A repeated restore replaces what an interrupted one has written.</summary>
     private const string Author = "the restore";
 
+    /// <summary>What the new ring replaces; null unless it takes over.</summary>
+    public Replacement? Replaces { get; init; }
+
     /// <summary>On a new node, they put files into a bucket.</summary>
     public bool HasBucket => OptionalSettings.Of(On(RingSettings.Empty)).Files is { IsSetUp: true, Store: FileStoreName.S3 };
 
@@ -49,9 +52,12 @@ internal sealed record RestoredSettings(IReadOnlyDictionary<string, IReadOnlyDic
         node.With(On(RingSettingsFile.Of(node))).Files is { IsSetUp: true, Store: FileStoreName.S3 } files ? files : null;
 
     /// <summary>The nodes must not run, so that no board starts without them.</summary>
-    public void Write(IReadOnlyList<NodeSettings> nodes)
+    /// <param name="ringId">That of the new ring.</param>
+    public void Write(IReadOnlyList<NodeSettings> nodes, Guid ringId)
     {
         var ring = On(RingSettingsFile.Of(nodes[0]));
+        if (Replaces is not null)
+            ring = ring.With(Succession.Group, Replaces.By(ringId).Values(), Author, DateTimeOffset.UtcNow);
         foreach (var node in nodes)
         {
             var file = new RingSettingsFile(node);

@@ -14,7 +14,10 @@ internal sealed record RingChoice(string Ring, IReadOnlyDictionary<string, strin
     public List<string> Newer => [.. Ancestors.Keys.Where(ring => Ancestors[ring].Contains(Ring))];
 
     /// <summary>The ring that the operator named, and all that came from it.</summary>
-    public IEnumerable<string> Line => (this with { Ring = Instead ?? Ring }).Newer.Prepend(Instead ?? Ring);
+    public IEnumerable<string> Line => (this with { Ring = Instead ?? Ring }).Newer.Prepend(Instead ?? Ring).Union([Ring]);
+
+    /// <summary>The rings that a takeover has replaced, and that have written beside this one all the same.</summary>
+    public IReadOnlyList<string> PassedOver { get; init; } = [];
 
     /// <summary>Its own backups were deleted, and only its successors are left.</summary>
     public bool IsGone => !Ancestors.ContainsKey(Ring) && Newer.Count > 0;
@@ -40,22 +43,28 @@ internal sealed record RingChoice(string Ring, IReadOnlyDictionary<string, strin
         return new(await StoredRings.ChooseAsync(store, wanted, cancel), ancestors);
     }
 
-    /// <summary>The ring of this line that has written last. A recovery sheet names one ring, and must also serve for the next loss.
-    /// </summary>
+    /// <summary>The ring of this line that has written last, and that no takeover has replaced. A recovery sheet names one ring, and
+    /// must also serve for the next loss.</summary>
     /// <exception cref="BackupException">The passphrase does not open it, or another ring of the line went on beside it.</exception>
     public async Task<RingChoice> FollowAsync(IBackupStore store, Passphrase passphrase, CancellationToken cancel)
     {
-        if (Newer.Count == 0)
+        // A ring that was lost before its first backup replaces none here.
+        var decisions = (await TakeoverNote.ReadAsync(store, Line, passphrase, cancel)).FindAll(one => Ancestors.ContainsKey(one.GoesOn));
+        string GoesOnFor(string ring) => decisions.Find(one => one.Rings.Contains(ring))?.GoesOn ?? ring;
+        var rings = Newer.Append(Ring).Union(Line.Select(GoesOnFor).SelectMany(ring => (this with { Ring = ring }).Line)).ToList();
+        if (rings.Count == 1)
             return this;
-        List<(Chain Chain, DateTimeOffset End)> line = [];
-        foreach (var ring in Newer.Append(Ring))
+        List<(Chain Chain, DateTimeOffset End)> all = [];
+        foreach (var ring in rings)
         {
             var chain = await Chain.OpenAsync(store, ring, passphrase, cancel);
-            line.Add((chain, await EndAsync(chain, cancel)));
+            all.Add((chain, await EndAsync(chain, cancel)));
         }
+        var line = all.FindAll(one => GoesOnFor(one.Chain.Ring) == one.Chain.Ring) is [_, ..] going ? going : all;
         var last = line.MaxBy(one => one.End).Chain;
+        string[] passed = [.. all.Except(line).Where(one => one.End > last.Fulls.LastOrDefault()?.Time).Select(one => one.Chain.Ring)];
         if (last.Ring == Ring)
-            return this;
+            return this with { PassedOver = passed };
         if (last.Fulls is not [var newest, ..] || await last.IndexAsync(newest, cancel) is null)
             throw new BackupException(
                 $"Nothing was restored. {RestoreNotes.AboutNewer(Ring, [last.Ring])} For the ring {Ring} itself, add --ignore-newer."
@@ -66,7 +75,7 @@ internal sealed record RingChoice(string Ring, IReadOnlyDictionary<string, strin
                 $"Nothing was restored: the rings {last.Ring} and {other} have the same origin, and both went on. "
                     + $"Compare their posts with backup --list. Then use --ring {last.Ring}, or --ring {other} --ignore-newer."
             );
-        return new(last.Ring, Ancestors, Ring);
+        return new(last.Ring, Ancestors, Ring) { PassedOver = passed };
     }
 
     /// <summary>The last time that a ring's backups reach, as far as the passphrase shows it.</summary>

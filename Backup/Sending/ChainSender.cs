@@ -45,6 +45,7 @@ internal sealed class ChainSender(
     private Database? _server;
     private volatile Current? _current;
     private volatile Overview? _overview;
+    private volatile string? _ownRing;
     private List<BackupName> _fulls = [];
     private (long At, TimeSpan Took, string Fault)? _failedFull;
     private long _fullsAt,
@@ -68,6 +69,9 @@ internal sealed class ChainSender(
 
     /// <summary>Rises whenever the board may have lost rows: its server has started, or a table has shrunk. Thread-safe.</summary>
     public int Doubts => Volatile.Read(ref _doubts);
+
+    /// <summary>The ring of the node's data, also before the target has a backup of it; null until it is known. Thread-safe.</summary>
+    public string? OwnRing => _ownRing;
 
     private TargetWatch Watch => LazyInitializer.EnsureInitialized(ref _watch, () => new(node, store, passphrase, Memory, view));
 
@@ -98,6 +102,7 @@ internal sealed class ChainSender(
     public async Task StepAsync(CancellationToken cancel)
     {
         var ring = await RingAsync(cancel);
+        _ownRing = BackupName.RingOf(ring);
         try
         {
             if (_current is { } other && other.Ring != ring)

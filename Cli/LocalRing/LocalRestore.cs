@@ -27,6 +27,8 @@ internal sealed class LocalRestore(UpOptions options, IRingProgress progress) : 
 
     public string TokenFile => _folder.TokenFile;
 
+    public Guid RingId { get; private set; }
+
     public Task CheckAsync(BackupFile backup, RestoredSettings settings, CancellationToken cancel)
     {
         new RingUp(options, progress).RefuseBoard();
@@ -54,7 +56,8 @@ internal sealed class LocalRestore(UpOptions options, IRingProgress progress) : 
         {
             Bucket = settings.HasBucket ? settings.BucketOn(nodes[0]) : null,
         };
-        settings.Write(nodes);
+        RingId = board.RingId;
+        settings.Write(nodes, RingId);
         SecretFile.Write(TokenFile, board.Token + "\n");
         await Task.WhenAll(nodes.Select(node => board.FillAsync(BoardServer.Of(node), cancel)));
     }

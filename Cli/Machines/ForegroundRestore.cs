@@ -33,6 +33,8 @@ internal sealed class ForegroundRestore(Engine? engine, IRingProgress progress) 
 
     public string TokenFile => Installation.TokenFile;
 
+    public Guid RingId { get; private set; }
+
     /// <exception cref="SettingsException">The folder has an empty board, or a part of the backup.</exception>
     public static void RequireFinished()
     {
@@ -90,6 +92,7 @@ internal sealed class ForegroundRestore(Engine? engine, IRingProgress progress) 
             var target = new MachineRestore(InstalledNode.Settings(), new NodeServices(), progress);
             await target.CheckAsync(backup, settings, cancel);
             await target.RestoreAsync(backup, settings, cancel);
+            RingId = target.RingId;
             progress.Doing("Stopping the node");
         }
         finally

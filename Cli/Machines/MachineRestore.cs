@@ -33,6 +33,8 @@ internal sealed class MachineRestore(NodeSettings node, INodeServices services, 
 
     public string TokenFile => node.SettingsFile == Installation.SettingsFile ? Installation.TokenFile : node.Resolve("token");
 
+    public Guid RingId { get; private set; }
+
     public async Task CheckAsync(BackupFile backup, RestoredSettings settings, CancellationToken cancel)
     {
         var board = NewBoard(backup, settings);
@@ -48,7 +50,8 @@ internal sealed class MachineRestore(NodeSettings node, INodeServices services, 
         var board = NewBoard(backup, settings);
         var isFilled = await IsFilledAsync(backup, cancel);
         await StopAsync(backup, cancel);
-        settings.Write([node]); // also after an interruption, because the options can be others now
+        RingId = isFilled ? Note().Current!.RingId : board.RingId;
+        settings.Write([node], RingId); // also after an interruption, because the options can be others now
         if (!isFilled)
             await ReplaceAsync(backup, board, cancel);
         progress.Doing("Starting the web server and the daemon");

@@ -57,7 +57,7 @@ internal sealed class RestoreKindOptions
     /// <exception cref="BackupException">The answer is no.</exception>
     public void RequireOldBoardGone(ParseResult parse)
     {
-        const string Why = "If it still runs, both boards send every email, read the same mailbox and take different posts.";
+        const string Why = "If it still runs, the two boards take different posts, and may both send emails and read the mailbox.";
         if (parse.GetValue(_yes))
             return;
         if (!OperatorAction.IsAtTerminal)

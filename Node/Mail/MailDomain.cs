@@ -11,7 +11,7 @@ public static class MailDomain
     /// <summary>The domain of the sender's address, or else that of the board's address, in ASCII.</summary>
     public static string Of(NodeSettings settings)
     {
-        string[] addresses = [$"https://{settings.Mail.From.Split('@')[^1]}", settings.Web.PublicUrl];
+        string[] addresses = [$"https://{settings.AlertMail().From.Split('@')[^1]}", settings.Web.PublicUrl];
         return addresses
             .Select(a => Uri.TryCreate(a, UriKind.Absolute, out var url) && url.HostNameType == UriHostNameType.Dns ? url.IdnHost : "")
             .Select(host => host.TrimEnd('.'))

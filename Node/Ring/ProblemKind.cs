@@ -71,6 +71,8 @@ public sealed class ProblemKind
         BackupsVanished = Add("backups have vanished from the target", "backups"),
         BoardLacksRows = Add("the backup has rows that the board lacks", "backups"),
         Silent = Add("the board is a copy that sends nothing", "silent-copy"),
+        Replaced = Add("another board has taken over", "two-boards"),
+        ReplacedRuns = Add("a replaced board still runs", "two-boards"),
         NoBackup = Add("the board has no backup", "no-backup"),
         BackupOnOwnDisk = Add("the backup is on the board's own disk", "no-backup"),
         BucketDown = Add("cannot use the bucket for files", "bucket"),
@@ -152,7 +154,7 @@ public sealed class ProblemKind
     public string Runbook => $"docs/runbook/{Page}.md";
 
     /// <summary>The board serves as well as without such a problem, so it holds back no upgrade.</summary>
-    public bool IsAboutBackups => Page == BackupFailed.Page;
+    public bool IsAboutBackups => Page == BackupFailed.Page || Page == Replaced.Page;
 
     /// <summary>The kind of a <see cref="RingProblem.Problem"/>; null if only another version knows it.</summary>
     public static ProblemKind? Of(string problem) => Kinds.Find(k => k.Name == problem) ?? Kinds.Find(k => k.Surrounds(problem));

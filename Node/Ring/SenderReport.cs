@@ -41,6 +41,9 @@ public sealed record SenderReport
     /// <summary>Null if none are known.</summary>
     public LackedRows? Lacked { get; init; }
 
+    /// <summary>Null if no takeover is known.</summary>
+    public TakeoverReport? Takeover { get; init; }
+
     /// <summary>The bucket keeps old versions of deleted backups, and its key may not delete them.</summary>
     public bool KeepsVersions { get; init; }
 

@@ -127,6 +127,15 @@ public sealed partial class NodeSettings
     /// <inheritdoc cref="OptionalSettings.IsSilent"/>
     public bool IsSilent() => _optional?.IsSilent == true;
 
+    /// <inheritdoc cref="OptionalSettings.SendsAlerts"/>
+    public bool SendsAlerts() => _optional?.SendsAlerts != false;
+
+    /// <inheritdoc cref="OptionalSettings.AlertMail"/>
+    public MailSettings AlertMail() => _optional is { IsSilent: true } silent ? silent.AlertMail : Mail;
+
+    /// <inheritdoc cref="OptionalSettings.Takeover"/>
+    public Succession? Takeover() => _optional?.Takeover;
+
     /// <inheritdoc cref="OptionalSettings.HasWrongProxies"/>
     public bool HasWrongProxies() => _optional?.HasWrongProxies == true;
 
@@ -192,7 +201,7 @@ public sealed partial class NodeSettings
     public string? OwnFileStore() => _own?.Text("files:store") is { Length: > 0 } store ? store.ToLowerInvariant() : null;
 
     /// <summary>The beginning of links in emails, without a slash at the end.</summary>
-    public string MailLinksBegin() => Mail.BoardUrl is { Length: > 0 } url ? url.TrimEnd('/') : Web.LinksBegin;
+    public string MailLinksBegin() => AlertMail().BoardUrl is { Length: > 0 } url ? url.TrimEnd('/') : Web.LinksBegin;
 
     /// <summary>What this node would use with other settings of the ring. Nothing is changed.</summary>
     public OptionalSettings With(RingSettings ring) => new(_own ?? OwnSettings.None, ring);

@@ -43,8 +43,11 @@ public sealed class OptionalSettings
     {
         (_own, _ring) = (own, ring);
         var isCopy = bool.TryParse(ring.ValuesOf(RingSettings.Silent).GetValueOrDefault(RingSettings.OnlyValue), out var said) && said;
-        IsSilent = isCopy || Installation.IsRestoring;
-        Mail = Part(MailPart, ReadMail) is { } mail && !IsSilent ? mail : new();
+        Takeover = Succession.In(ring);
+        IsSilent = isCopy || Takeover is { IsReplaced: true } || Installation.IsRestoring;
+        SendsAlerts = !IsSilent || Takeover is { IsReplaced: true };
+        AlertMail = Part(MailPart, ReadMail) is { } mail && SendsAlerts ? mail : new();
+        Mail = IsSilent ? new() : AlertMail;
         Inbox = Part("replies by email", ReadInbox) is { } inbox && !IsSilent ? inbox : new();
         SignIn = [.. ReadProviders()];
         var faults = _faults.Count;
@@ -57,8 +60,18 @@ public sealed class OptionalSettings
         Files = Part("the bucket for files", ReadFiles) ?? new();
     }
 
-    /// <summary>The board sends no webhooks, push messages or emails, and reads no mailbox, because it is a copy.</summary>
+    /// <summary>The board sends no webhooks, push messages or emails, and reads no mailbox, because it is a copy or was
+    /// replaced.</summary>
     public bool IsSilent { get; }
+
+    /// <summary>A replaced board sends alerts although it is silent, because its owner may not know that it runs.</summary>
+    public bool SendsAlerts { get; }
+
+    /// <summary>The mail server for alerts. It is <see cref="Mail"/> unless the board was replaced.</summary>
+    public MailSettings AlertMail { get; }
+
+    /// <summary>Null if the ring knows of no takeover.</summary>
+    public Succession? Takeover { get; }
 
     public MailSettings Mail { get; }
 

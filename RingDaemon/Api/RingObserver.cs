@@ -135,12 +135,7 @@ public sealed class RingObserver(
         };
         NodeBackup?[] backups = [.. answers.Values.Select(a => a.Backup)];
         report = report.WithBackups(backups, time.GetUtcNow()).WithBackupProblems(backups, settings.AlertAfterSeconds, commands);
-        if (settings.IsSilent())
-        {
-            const string Reason = "it sends no webhooks, push messages, emails or alerts, so that nothing arrives twice";
-            var fix = $"only if it replaces the original board: {commands.Verb($"settings unset {RingSettings.Silent}")}";
-            report = report with { Warnings = [.. report.Warnings, new("", ProblemKind.Silent, Reason, fix)] };
-        }
+        report = report.WithTakeover(settings.IsSilent(), settings.Takeover(), backups, commands);
         return (await late)
             .Concat(await lost)
             .Where(found => !answers.ContainsKey(found.Name))

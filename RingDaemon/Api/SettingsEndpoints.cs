@@ -13,6 +13,7 @@ internal static class SettingsEndpoints
         services.AddSingleton<RingSettingsKeeper>().AddSingleton<RingSettingsCommands>().AddSingleton<INodeCheck, IgnoredSettingsCheck>();
         services.AddSingleton<RingSettingsExchange>().AddHostedService(p => p.GetRequiredService<RingSettingsExchange>());
         services.AddSingleton<BucketObjects>().AddSingleton<RingBucket>().AddSingleton<INodeCheck, BucketCheck>();
+        services.AddSingleton<TakeoverCommands>();
         services.AddSingleton<BackupSupervisor>().AddHostedService(p => p.GetRequiredService<BackupSupervisor>());
         services.AddSingleton<CertificateRenewal>();
         if (!settings.LoadBalancer.PerNode)

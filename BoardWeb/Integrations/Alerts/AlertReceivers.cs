@@ -41,7 +41,7 @@ public sealed class AlertReceivers(
 
     /// <summary>Also the addresses in the settings. Empty if no mail server is configured.</summary>
     public IReadOnlyList<Administrator> Administrators =>
-        settings.Mail.IsSetUp
+        settings.AlertMail().IsSetUp
             ? [.. _administrators.Concat(settings.AlertAddresses.Select(to => new Administrator("", to))).DistinctBy(a => a.Address)]
             : [];
 
@@ -60,7 +60,7 @@ public sealed class AlertReceivers(
         try
         {
             Webhooks = [.. (await hooks.EnabledAsync(cancel)).Where(h => h.Events.Intersect(WebhookEvent.OfAlerts).Any())];
-            if (settings.Mail.IsSetUp)
+            if (settings.AlertMail().IsSetUp)
                 _administrators = await AdministratorsAsync(cancel);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or TimeoutException)

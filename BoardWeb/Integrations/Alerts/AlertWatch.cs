@@ -36,7 +36,7 @@ public sealed class AlertWatch(
     private async Task<TimeSpan?> WatchAsync(CancellationToken cancel)
     {
         var delay = TimeSpan.FromSeconds(settings.AlertAfterSeconds);
-        if (delay <= TimeSpan.Zero || settings.IsSilent())
+        if (delay <= TimeSpan.Zero || !settings.SendsAlerts())
         {
             (_current, _sent) = (null, new(settings.Name));
             delivery.Clear();

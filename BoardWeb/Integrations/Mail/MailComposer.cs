@@ -48,7 +48,7 @@ public sealed partial class MailComposer(
         message.SetSubject(letter.Subject);
         message.MessageId = ids.Of($"{Guid.NewGuid():N}", address);
         message.AddIdForBounces();
-        message.SetMailbox(HeaderId.From, BoardName, settings.Mail.From);
+        message.SetMailbox(HeaderId.From, BoardName, settings.AlertMail().From);
         message.SetMailbox(HeaderId.To, name, address);
         message.Headers.Add("Auto-Submitted", "auto-generated"); // prevents automatic replies
         if (view.Unsubscribe is { } url)

@@ -45,7 +45,7 @@ public sealed class MailSender(
     /// <exception cref="OperationCanceledException">The board is stopping. The email may have been sent.</exception>
     public async Task<MailOutcome> SendAsync(MimeMessage message, string kind, Guid? account, CancellationToken cancel)
     {
-        var mail = settings.Mail;
+        var mail = kind == MailKind.Alert ? settings.AlertMail() : settings.Mail;
         if (!mail.IsSetUp)
             return MailOutcome.NotSent; // the settings have just changed
         try

@@ -36,9 +36,10 @@ public sealed class WebhookClient : IDisposable
     }
 
     /// <summary>Tries once, with the timeout in the settings.</summary>
-    public async Task<WebhookResponse> SendAsync(Webhook hook, Guid eventId, byte[] body, CancellationToken cancel)
+    /// <param name="isAlert">A board that another one has replaced sends only these.</param>
+    public async Task<WebhookResponse> SendAsync(Webhook hook, Guid eventId, byte[] body, CancellationToken cancel, bool isAlert = false)
     {
-        if (_node.IsSilent())
+        if (isAlert ? !_node.SendsAlerts() : _node.IsSilent())
             return new(0, "Nothing was sent, because this board is a copy (setting silent).");
         if (WebhookRules.UrlFault(hook.Url, _settings) is { } fault)
             return new(0, fault); // the settings can have changed

@@ -64,7 +64,8 @@ public sealed class WebhookSender(
     /// <summary>Sends a body once, and records nothing.</summary>
     public async Task<WebhookResponse> SendAsync(Webhook hook, Guid id, WebhookPayload payload, CancellationToken cancel)
     {
-        var answer = await client.SendAsync(hook, id, payload.In(hook.Options.Format), cancel);
+        var isAlert = payload.Type.StartsWith("ring.", StringComparison.Ordinal);
+        var answer = await client.SendAsync(hook, id, payload.In(hook.Options.Format), cancel, isAlert);
         (answer.IsAccepted ? metrics.HooksDelivered : metrics.HooksFailed).Inc();
         return answer;
     }

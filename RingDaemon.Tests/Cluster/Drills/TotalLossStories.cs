@@ -1,6 +1,8 @@
 using Connect.Backup.Restoring;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Output;
+using Connect.LoadTests.Ring;
+using Connect.Node;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 
@@ -93,6 +95,38 @@ public sealed class TotalLossStories
         await ring.RestoreAsync(["--ring", second.Ring, .. OneNode]);
         Assert.Empty(await first.Topic.MissingOnAsync(ring.Outside));
         Assert.Empty(await second.Topic.MissingOnAsync(ring.Outside));
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_board_that_returns_after_its_takeover_is_reported_by_both_and_the_next_takeover_takes_the_chosen_one()
+    {
+        await using var ring = new DrillRing();
+        await ring.UpAsync(OneNode);
+        var old = await ring.ProtectAsync(withTrial: false);
+        await ring.Ring.KillAsync("n1");
+        await using var successor = new OwnRing(Engine.MariaDB, nodes: 1);
+        string[] takeOver = ["--ring", old, .. TakeOver, "--data", successor.Folder, "--port", $"{successor.Port}", .. OneNode];
+        await ring.ReadAsync("restore", takeOver);
+        successor.Attach();
+        var topic = await DrillTopic.CreateAsync(successor);
+        await topic.PostOneAsync(RingUnderTest.Open(successor.Folder));
+
+        await ring.Ring.Local.StartAsync("n1", SilentProgress.Instance, patience: null, TestContext.Current.CancellationToken);
+        await ring.Ring.UntilAsync(status => Has(status.Problems, ProblemKind.Replaced), "the old board's problem");
+        var seen = await successor.UntilAsync(status => Has(status.Problems, ProblemKind.ReplacedRuns), "the new board's problem");
+        var kept = seen.Backup!.Best!.Sender!.Ring;
+        await ring.RunAsync("keep-board", old);
+        await successor.UntilAsync(status => Has(status.Warnings, ProblemKind.Replaced), "a silent successor");
+        await ring.RunAsync("keep-board", kept);
+        await successor.UntilAsync(status => status.Healthy && Has(status.Warnings, ProblemKind.ReplacedRuns), "a healthy successor");
+
+        // The old board runs and writes during the second takeover.
+        await successor.Local.DownAsync(wipe: true);
+        var report = await ring.ReadAsync("restore", takeOver);
+        Assert.Equal((kept, old), ((string)report["restore"]!["ring"]!, (string)report["restore"]!["passedOver"]![0]!));
+        Assert.Empty(await topic.MissingOnAsync(RingUnderTest.Open(successor.Folder)));
+
+        static bool Has(IEnumerable<RingProblem> findings, ProblemKind kind) => findings.Any(found => found.Problem == kind.Name);
     }
 
     /// <summary>The post comes after the full backup.</summary>

@@ -43,6 +43,11 @@ public static class RingSettingsEdit
         // The nodes call this address also in a private network.
         if (change.FromBrowser && groups.ContainsKey(RingSettings.AlertPingUrl))
             throw new SettingsException($"The browser cannot change {RingSettings.AlertPingUrl}. Use connect settings set.");
+        if (groups.ContainsKey(RingSettings.Silent) && Succession.In(ring) is { IsReplaced: true } takeover)
+            throw new SettingsException(
+                $"Nothing was changed: this board is silent because the ring {takeover.GoesOn} has replaced it. "
+                    + $"To go on with this board and silence the other one, use: connect keep-board {takeover.Own}"
+            );
         if (change.FromBrowser)
             foreach (var (group, values) in groups)
                 RequireKnownProvider(group, values.GetValueOrDefault("tokenUrl"), ring.ValuesOf(group).GetValueOrDefault("tokenUrl"));

@@ -33,8 +33,12 @@ public sealed class RingSettingsKeeper
     public string? Fault => _fault;
 
     /// <summary>Replaces a group, as a change that was made on this node.</summary>
-    public void Set(string group, IEnumerable<KeyValuePair<string, string>> values) =>
-        Change(ring => ring.With(group, values, _settings.Name, _settings.Clock.GetUtcNow()), $", {Requester.Reason}");
+    public void Set(string group, IEnumerable<KeyValuePair<string, string>> values) => Set(group, values, Requester.Reason);
+
+    /// <inheritdoc cref="Set(string, IEnumerable{KeyValuePair{string, string}})"/>
+    /// <param name="why">For the audit log.</param>
+    public void Set(string group, IEnumerable<KeyValuePair<string, string>> values, string why) =>
+        Change(ring => ring.With(group, values, _settings.Name, _settings.Clock.GetUtcNow()), $", {why}");
 
     /// <summary>Takes the groups that are later than this node's.</summary>
     public void Merge(RingSettings other) => Change(ring => ring.Merge(other), "");
