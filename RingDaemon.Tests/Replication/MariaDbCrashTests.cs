@@ -76,18 +76,30 @@ public sealed class MariaDbCrashTests(TestServers servers)
         await source.AdminAsync("UPDATE connect.held SET i = 2");
         await Eventually.IsTrueAsync(async () => await CountAsync(replica, "STATE LIKE '%rows_log_event%'") > 0);
 
+        // The caller of these channels gives up at once, as after the driver's time-out.
+        var abandoned = new MariaDbChannels();
+        using var daemon = replica.Login(replica.Accounts.Daemon);
+        await Assert.ThrowsAsync<TimeoutException>(() =>
+            daemon.RunAsync(c => abandoned.Stop(c, () => throw new TimeoutException()), Soon, Cancel)
+        );
+
         var stopping = Record.ExceptionAsync(() => replica.Own.StopAsync(Cancel)).AsTask();
         await Eventually.IsTrueAsync(async () => await CountAsync(replica, "INFO = 'STOP SLAVE'") > 0);
         const string Queries = "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'COM_SHOW_SLAVE_STATUS'";
         var before = await replica.AdminAsync<string>(Queries);
         Assert.Equal(source.Address, (await replica.Replication.StatusAsync(Cancel)).Source);
         Assert.Null((await Eventually.AnsweredAsync(() => replica.Own.SecondStatusAsync(Cancel))).Source);
+        var row = (await daemon.RunAsync(c => abandoned.Read(c), Soon, Cancel))!;
+        Assert.Equal(("No", "STOP SLAVE does not end"), (row["Slave_IO_Running"], row["Last_IO_Error"]));
         Assert.Equal(before, await replica.AdminAsync<string>(Queries));
 
         await blocker.RunAsync(c => c.Execute("ROLLBACK"), Soon, Cancel);
         await stopping;
         await Eventually.IsTrueAsync(async () => !(await replica.Replication.StatusAsync(Cancel)).Applying);
         Assert.NotEqual(before, await replica.AdminAsync<string>(Queries));
+        await RingStories.PointAsync(replica, source);
+        await RingStories.RunningAsync(replica);
+        Assert.Equal("Yes", await daemon.RunAsync(c => abandoned.Read(c)!["Slave_IO_Running"], Soon, Cancel));
     }
 
     private static Task<long> CountAsync(TestServer server, string sessions) =>

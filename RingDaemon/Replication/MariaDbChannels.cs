@@ -6,7 +6,8 @@ namespace Connect.RingDaemon.Replication;
 /// <summary>
 /// Reads the status of the own server's channels and stops them, but never both at once: before 10.11.19 and 12.3.3, <c>SHOW SLAVE
 /// STATUS</c> during <c>STOP SLAVE</c> can crash MariaDB (MDEV-40298). A stop can take long, and a server whose status is late would count
-/// as silent. So during a stop, the answer is the status at its beginning.
+/// as silent. So during a stop, the answer is the status at its beginning. If the stop outlasts the driver's time-out, nobody knows how
+/// old that will become, and all channels count as stopped.
 /// </summary>
 internal sealed class MariaDbChannels
 {
@@ -51,8 +52,7 @@ internal sealed class MariaDbChannels
             {
                 _awaitsStop = false;
                 // After a time-out of the driver, the server goes on with the statement.
-                if (hasEnded)
-                    _beforeStop = null;
+                _beforeStop = hasEnded ? null : [.. _beforeStop.Select(row => row.WithoutReceiver("STOP SLAVE does not end"))];
             }
         }
     }

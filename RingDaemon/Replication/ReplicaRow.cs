@@ -65,6 +65,17 @@ internal sealed class ReplicaRow
     public static IReadOnlyList<ReplicaRow> ReadAll(DbConnection connection, string statement) =>
         [.. connection.Query(statement).Cast<IDictionary<string, object>>().Select(columns => new ReplicaRow(columns))];
 
+    /// <summary>This row of MariaDB as if its receiver had failed.</summary>
+    public ReplicaRow WithoutReceiver(string error) =>
+        new(
+            new Dictionary<string, object>(_columns)
+            {
+                ["Slave_IO_Running"] = "No",
+                ["Last_IO_Error"] = error,
+                ["Seconds_Behind_Master"] = "",
+            }
+        );
+
     public ReplicaStatus ToStatus(string host, string port, string receiver, string applier, string lag, string received, string readUpTo)
     {
         var source = this[host].Length == 0 ? null : new ServerAddress(this[host], int.Parse(this[port], CultureInfo.InvariantCulture));
