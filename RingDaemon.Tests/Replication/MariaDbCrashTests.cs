@@ -53,11 +53,10 @@ public sealed class MariaDbCrashTests(TestServers servers)
         using var later = server.Login(server.Accounts.Peer);
         await WaitAsync(later);
 
+        // A server that an older version started has no procedure.
         await server.AdminAsync($"DROP PROCEDURE {TestServer.Schema}.{MariaDbPosition.Procedure}");
-        var refusal = await Assert.ThrowsAsync<DatabaseUnavailableException>(() =>
-            daemon.RunAsync(c => MariaDbPosition.Set(c, TestServer.Schema, ""), Soon, Cancel)
-        );
-        Assert.Contains("Restart the database server", refusal.Message, StringComparison.Ordinal);
+        await server.Replication.AdoptAsync(never, Cancel);
+        Assert.Equal(never, await server.Replication.PositionAsync(Cancel));
     }
 
     [Fact]

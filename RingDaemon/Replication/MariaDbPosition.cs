@@ -21,8 +21,8 @@ internal static class MariaDbPosition
     /// <summary>ER_SP_DOES_NOT_EXIST and ER_PROCACCESS_DENIED_ERROR.</summary>
     private static readonly FrozenSet<int> NoProcedure = [1305, 1370];
 
-    /// <summary>Replication must be stopped.</summary>
-    /// <exception cref="DatabaseUnavailableException">The server does not have the procedure.</exception>
+    /// <summary>Replication must be stopped. A server that an older version started has no procedure. It gets the statement without
+    /// protection, because it could otherwise never finish a copy or a resync.</summary>
     public static void Set(DbConnection connection, string schema, string position)
     {
         try
@@ -31,9 +31,7 @@ internal static class MariaDbPosition
         }
         catch (DbException e) when (NoProcedure.Contains(Database.ErrorNumber(e)))
         {
-            throw new DatabaseUnavailableException(
-                $"the position cannot be set safely: {e.Message}. Restart the database server: that creates this procedure"
-            );
+            connection.Execute("SET GLOBAL gtid_slave_pos = @position", new { position });
         }
     }
 
