@@ -160,6 +160,15 @@ public sealed class TwoBoardsTests : IDisposable
         Assert.Null(Succession.In(SavedSettings.Of(old.Settings.Current, targetKey: null)!));
     }
 
+    [Fact]
+    public async Task A_source_that_takes_no_note_fails_no_takeover_and_the_operator_is_told()
+    {
+        await File.WriteAllTextAsync(_folder.At("drive"), "", Cancel); // not even root can write below a file
+        using var source = new FolderStore(_folder.At("drive"));
+        var toDo = await new Replacement(1, ["0000000a"]).TryAnnounceAsync(source, Cheap, Guid.NewGuid(), Cancel);
+        Assert.StartsWith("Make sure that the old board stays off.", toDo, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("backup", "--list")]
     [InlineData("backup", "--list", "--json")]
