@@ -64,7 +64,7 @@ public sealed class WebhookSender(
     /// <summary>Sends a body once, and records nothing.</summary>
     public async Task<WebhookResponse> SendAsync(Webhook hook, Guid id, WebhookPayload payload, CancellationToken cancel)
     {
-        var isAlert = payload.Type.StartsWith("ring.", StringComparison.Ordinal);
+        var isAlert = WebhookEvent.OfAlerts.Contains(payload.Type);
         var answer = await client.SendAsync(hook, id, payload.In(hook.Options.Format), cancel, isAlert);
         (answer.IsAccepted ? metrics.HooksDelivered : metrics.HooksFailed).Inc();
         return answer;
