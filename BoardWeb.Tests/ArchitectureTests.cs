@@ -34,7 +34,6 @@ public sealed partial class ArchitectureTests
             ]
         ),
         ("The search's indexer reads all posts.", ["Reading/Search/SearchRepair", "Reading/Search/SearchUpdate"]),
-        ("Its own SQLite file has a table with this name.", ["Reading/Search/SearchIndex"]),
         ("The server pages notifications, through TopicSql and PostSql.", ["Reading/Notifications/NotificationQueries"]),
         ("It joins the warnings of the reader with their withdrawals.", ["Reading/Notifications/AccountNotices"]),
         ("It finds the texts that name a file, for VisibleFiles.", ["Publishing/Files/FileMentions", "Publishing/Files/FilePlaceReader"]),
@@ -67,7 +66,7 @@ public sealed partial class ArchitectureTests
                 "Forum/Topics/TopicDirectory",
                 "Forum/Topics/TopicReader",
                 "Publishing/Files/FileReader",
-                "Reading/Search/RankedSearch",
+                "Reading/Search/TopicRanking",
             ]
         ),
         (

@@ -16,6 +16,7 @@ var root = new RootCommand(
     ReleaseVerb.Create(),
     ReleasePagesVerb.Create(),
     DayVerb.Create(),
+    SearchVerb.Create(),
     OldPagesVerb.Create(),
     FalseBridgesVerb.Create(),
     FarApartVerb.Create(),

@@ -145,7 +145,7 @@ public sealed class RepairedRowsTests(MariaDbStage mariaDb)
 
     [Theory]
     [InlineData("UPDATE compared SET version = 'before the repair'")]
-    [InlineData("DROP TABLE compared; DROP TABLE digest")] // as earlier releases left it
+    [InlineData("UPDATE about SET layout = '3'")] // as earlier releases left it
     public async Task A_search_file_is_mended_at_the_start(string state)
     {
         var (old, current, gone) = (Word(), Word(), Word());

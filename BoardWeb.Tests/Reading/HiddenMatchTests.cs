@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Moderation;
@@ -8,7 +7,6 @@ using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Dapper;
-using Microsoft.Data.Sqlite;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Reading;
@@ -30,13 +28,21 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
         var (other, _) = await ann.TopicAsync("general", "Other");
         Guid[] visible = [await ann.ReplyAsync(open, _word), await ann.ReplyAsync(other, _word)];
         var (staff, _) = await mona.TopicAsync(await StaffChannelAsync(stage), _word);
+        // Two words of equal weight, and two neighbours of a typo. Hidden posts have only one of each, and the typo itself.
+        var (left, right, typo) = ($"{_word}l", $"{_word}r", Random.Shared.GetString("bcdfghjkmpqvwxz", 12));
+        await ann.ReplyAsync(open, $"{left} {typo}b");
+        await ann.ReplyAsync(other, $"{right} {typo}k");
+        var secret = $"{_word} {_word}secret {right} {typo} {typo}k {typo}x";
         var before = await AnswersAsync();
+        Assert.Contains(before, page => page.Contains($"\"added\":[\"{typo}b\",\"{typo}k\"]", StringComparison.Ordinal));
 
-        await Task.WhenAll(Enumerable.Range(0, 11).Select(_ => mona.ReplyAsync(staff, $"{_word} {_word}secret")));
-        await sam.ReplyAsync(open, $"{_word} {_word}secret");
+        await Task.WhenAll(Enumerable.Range(0, 11).Select(_ => mona.ReplyAsync(staff, secret)));
+        await sam.ReplyAsync(open, secret);
         await mona.CallAsync($"PUT accounts/{sam.Id}/removal", new { });
         await mona.CallAsync($"PATCH topics/{(await mona.TopicAsync("general", $"{_word}secret")).Topic}", new { hidden = true });
-        await NoteAsync(stage, await mona.ReplyAsync(open, $"{_word} {_word}secret"));
+        await NoteAsync(stage, await mona.ReplyAsync(open, secret));
+        await mona.TopicAsync(await StaffChannelAsync(stage), secret);
+        await NoteAsync(stage, await mona.ReplyAsync(other, secret), "wait:new");
         Assert.Equal(before, await AnswersAsync());
         Assert.Equal(visible.Reverse(), PostsIn(await PagesAsync(ann, $"q={_word}")));
 
@@ -53,6 +59,8 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
                 var q in new[] { _word, $"{_word}&order=best", $"{_word}*", $"{_word}secret", $"{_word}&topic={open}", $"from:{mona.Name}" }
             )
                 answers.AddRange((await PagesAsync(ann, $"q={q}")).Select(page => page.ToJsonString()));
+            foreach (var q in new[] { $"{left}+{right}", $"{_word}+{right}+{_word}secret", $"{_word}+-{right}", typo })
+                answers.AddRange((await PagesAsync(ann, $"q={q}&match=some")).Select(page => page.ToJsonString()));
             return answers;
         }
     }
@@ -147,38 +155,6 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
         async Task<string> FirstPageAsync() => (await ann.CallAsync($"GET search?q={_word}&kind=rides&limit=1")).ToJsonString();
     }
 
-    [Theory]
-    [InlineData("DROP TRIGGER outdate; DROP TABLE entry; DROP TABLE has_entries", false)]
-    [InlineData("DELETE FROM entry WHERE number = (SELECT MAX(number) FROM entry); REPLACE INTO mark SELECT * FROM mark", true)]
-    public void A_file_in_which_an_earlier_release_has_written_gets_its_entries_back(string earlier, bool needsRepair)
-    {
-        var (file, ring, ids) = (Path.Combine(mariaDb.Server.Folder, $"{_word}.db"), Guid.NewGuid(), new Uuid7(TimeProvider.System));
-        var posts = Enumerable
-            .Range(0, 4)
-            .Select(i => new IndexedPost(ids.Next(), 1, ids.Next(), ids.Next(), i == 0 ? "A" : "", "0 tea"))
-            .ToList();
-        using (var index = new SearchIndex(file, ring))
-        {
-            index.Add([.. posts, posts[0] with { Id = ids.Next(), IsForModerators = true }]);
-            index.Add([posts[1] with { Body = null }, posts[2] with { Body = "coffee" }]);
-            index.Mark(Watermarks.None.With(1, posts[^1].Id));
-        }
-        const string Entries = "SELECT hex(id) || hex(topic) || hex(author) || is_first FROM entry WHERE number >= 0";
-        using var connection = new SqliteConnection($"Data Source={file};Pooling=false");
-        var expected = connection.Query<string>(Entries).ToList();
-        Assert.Equal(1, connection.ExecuteScalar<int>("SELECT COUNT(*) FROM has_entries"));
-        connection.Execute($"INSERT INTO compared VALUES ('rows'); {earlier}");
-        new SearchIndex(file, ring).Dispose();
-        // The earlier release may have erased the post for moderators, without removing its words.
-        const string Trusted = "SELECT (SELECT COUNT(*) FROM compared) || ' ' || (SELECT COUNT(*) FROM digest)";
-        Assert.Equal(needsRepair ? "0 4" : "1 5", connection.ExecuteScalar<string>(Trusted));
-        Assert.Equal(3, expected.Count);
-        Assert.Equal(expected, connection.Query<string>(Entries));
-        // This is how earlier releases search. They do not get the post for moderators.
-        const string Found = "SELECT COUNT(*) FROM word JOIN post ON number = word.rowid WHERE word MATCH 'tea' AND word.rowid >= 0";
-        Assert.Equal(2, connection.ExecuteScalar<int>(Found));
-    }
-
     [Fact]
     public void The_words_of_an_erased_post_for_moderators_leave_the_file()
     {
@@ -215,12 +191,12 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
     private static IEnumerable<Guid> PostsIn(List<JsonNode> pages) =>
         pages.SelectMany(page => page["items"]!.AsArray(), (_, item) => (Guid)item!["post"]!["id"]!);
 
-    /// <summary>Makes it a post for moderators.</summary>
-    private static Task<int> NoteAsync(StageOn stage, Guid post) =>
+    /// <summary>Makes it a post for moderators, or gives it another approval.</summary>
+    private static Task<int> NoteAsync(StageOn stage, Guid post, string approval = "staff") =>
         stage.SqlAsync(c =>
             c.Execute(
                 "INSERT INTO decision (id, node, subject_id, property, value, author_id, reason) "
-                    + $"SELECT 0x{stage.A.Service<Uuid7>().Next():N}, 4763, id, 'waits', 'staff', author_id, '' "
+                    + $"SELECT 0x{stage.A.Service<Uuid7>().Next():N}, 4763, id, 'waits', '{approval}', author_id, '' "
                     + $"FROM post WHERE id = 0x{post:N}"
             )
         );

@@ -45,7 +45,7 @@ public sealed class RankedSearchTests(MariaDbStage stage)
         Assert.Equal(["1 more post", "24 more posts"], page.QuerySelectorAll(".more-hits").Select(link => link.TextContent));
         Assert.Equal(2, (await ann.Browser.FollowAsync(".more-hits")).QuerySelectorAll(".hits li").Length);
         await ann.Browser.GoAsync($"/search?q={_word}");
-        Assert.Equal(20, (await ann.Browser.FollowAsync(".tabs a:not([aria-current])")).QuerySelectorAll(".hits li").Length);
+        Assert.Equal(20, (await ann.Browser.FollowAsync("#search-order a:not([aria-current])")).QuerySelectorAll(".hits li").Length);
         Assert.Equal(10, (await ann.Browser.FollowAsync("a[rel=next]")).QuerySelectorAll(".hits li").Length);
     }
 
@@ -57,6 +57,7 @@ public sealed class RankedSearchTests(MariaDbStage stage)
         await IndexAsync();
         var first = await ann.CallAsync($"GET search?q={_word}&order=best&limit=1");
         await ann.ReplyAsync(older, _word);
+        await stage.TopicAsync("One more topic changes the weights");
         await IndexAsync();
         var second = await ann.CallAsync($"GET search?q={_word}&order=best&limit=1&after={first["next"]}");
         Assert.Equal([newer, older], TopicsIn([first, second]));
@@ -64,34 +65,30 @@ public sealed class RankedSearchTests(MariaDbStage stage)
     }
 
     [Fact]
-    public async Task A_title_is_found_behind_more_matches_than_are_ranked_also_after_a_change()
+    public async Task Old_topics_are_ranked_behind_any_number_of_newer_matches_also_after_a_change()
     {
         using var mona = await TestAccount.NewAsync(stage, stage.A, "moderator");
         var slug = await StaffChannelAsync(stage);
         var (guide, _) = await mona.TopicAsync(slug, $"Setting the {_word}");
         var (renamed, _) = await mona.TopicAsync(slug, "Untitled");
         var (old, _) = await mona.TopicAsync(slug, "Old");
-        await mona.ReplyAsync(old, _word);
+        await Task.WhenAll(Enumerable.Range(0, 7).Select(_ => mona.ReplyAsync(old, _word)));
         await IndexAsync();
         Assert.Equal([guide, old], TopicsIn(await PagesAsync(mona, $"q={_word}&order=best")));
 
         await mona.CallAsync($"PATCH topics/{renamed}", new { title = _word });
         var chats = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => mona.TopicAsync(slug, "Chat")));
-        await Task.WhenAll(Enumerable.Range(0, RankedSearch.EnoughPosts).Select(i => mona.ReplyAsync(chats[i % 50].Topic, _word)));
+        await Task.WhenAll(Enumerable.Range(0, 300).Select(i => mona.ReplyAsync(chats[i % 50].Topic, _word)));
         await IndexAsync();
         var all = await mona.CallAsync($"GET search?q={_word}&order=best&limit=200");
-        Assert.True((bool)all["partial"]!);
-        Assert.Equal([renamed, guide], TopicsIn([all]).Take(2));
-        Assert.Equal(chats.Select(chat => chat.Topic).Order(), TopicsIn([all]).Skip(2).Order());
+        Assert.False((bool)all["partial"]!);
+        Assert.Equal([guide, renamed, old], TopicsIn([all]).Take(3));
+        Assert.Equal(chats.Select(chat => chat.Topic).OrderDescending(), TopicsIn([all]).Skip(3));
         Assert.Equal(TopicsIn([all]), TopicsIn(await PagesAsync(mona, $"q={_word}&order=best")));
         await mona.Browser.GoAsync($"/search?q={_word}");
         await mona.Browser.FollowAsync("a[rel=next]");
         var last = await mona.Browser.FollowAsync("a[rel=next]");
-        Assert.Equal(
-            (12, "at least 4 more posts"),
-            (last.QuerySelectorAll(".hits li").Length, last.QuerySelector(".more-hits")?.TextContent)
-        );
-        Assert.NotNull(last.QuerySelector(".hits + .hint"));
+        Assert.Equal((13, "5 more posts"), (last.QuerySelectorAll(".hits li").Length, last.QuerySelector(".more-hits")?.TextContent));
     }
 
     [Theory]

@@ -89,7 +89,8 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         var shown = await reader.GoAsync($"/search?q={word}&order=newest");
         Assert.Equal(6, shown.QuerySelectorAll(".hits li").Length);
         Assert.Equal($"/t/{topic}?at={posts[6]}#p-{posts[6]}", shown.QuerySelector(".hits h2 a")!.GetAttribute("href"));
-        Assert.Contains("No results", (await reader.GoAsync($"/search?q={word}+absent")).Body!.TextContent, StringComparison.Ordinal);
+        var nothing = await reader.GoAsync($"/search?q={word}+%22absent{word}%22");
+        Assert.Contains("No results", nothing.Body!.TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -150,7 +151,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var reader = new PlainBrowser(mariaDb.A.Url);
         var page = await reader.GoAsync($"/search?q={word}&channel={slug}&author={Uri.EscapeDataString(name)}&since=2026-01-01");
         Assert.Single(page.QuerySelectorAll(".hits li"));
-        Assert.NotNull(page.QuerySelector($"option[value={slug}][selected]"));
+        Assert.NotNull(page.QuerySelector($"#search-channel [aria-current][href*='{slug}']"));
     }
 
     [Theory]

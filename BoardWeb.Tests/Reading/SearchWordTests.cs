@@ -55,6 +55,21 @@ public sealed class SearchWordTests : IDisposable
         Assert.Equal([language], SearchLanguage.Of(SearchWords.Of(text)));
 
     [Theory]
+    [InlineData("How do I redirect the ports?", "redirect ports")]
+    [InlineData("die casting in a war", "die casting war")]
+    [InlineData("Wie kann ich die Kette ölen, wenn sie rostig ist?", "kette olen rostig")]
+    [InlineData("Où est la clé de notre atelier ?", "cle atelier")]
+    [InlineData("¿Dónde está la llave del taller?", "llave taller")]
+    [InlineData("Где ключ от мастерской и как его взять", "ключ мастерской взять")]
+    [InlineData("Jak naprawić rower, i gdzie to jest?", "naprawic rower")]
+    [InlineData("it doesn't load java.lang.String 1.5", "load java lang string 1+5")]
+    [InlineData("the \"the who\" and", "the+who")]
+    [InlineData("to be or not", "to be or not")]
+    [InlineData("京都 紫陽花を見", "京+都 紫+陽 陽+花 花+を を+見")]
+    public void A_question_skips_the_common_words_of_its_language(string typed, string terms) =>
+        Assert.Equal(terms, string.Join(' ', Question.Of(Parse(typed), true, true).Wanted.Select(term => string.Join('+', term.Words))));
+
+    [Theory]
     [InlineData("in:general tea", "general", "", null, null)]
     [InlineData("IN:#general from:\"Ann Lee\" from:@bob tea", "general", "Ann Lee,bob", null, null)]
     [InlineData("tea after:2025 before:2026-05-01", "", "", "2025-01-01", "2026-05-01")]

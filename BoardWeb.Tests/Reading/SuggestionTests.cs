@@ -78,6 +78,8 @@ public sealed class SuggestionTests(MariaDbStage stage)
 
     private async Task<SuggestedTopic[]> SuggestAsync(string parameter, string typed)
     {
+        if (parameter == "title")
+            await stage.A.IndexAsync();
         using var guest = stage.A.Client();
         return (await guest.GetFromJsonAsync<SuggestedTopic[]>($"/search/suggestions?{parameter}={Uri.EscapeDataString(typed)}"))!;
     }

@@ -131,6 +131,9 @@ public static class ApiEndpoints
         [Description("Only results of this kind of 'others', and no posts. Then 'after' is the 'next' of that kind.")] string? kind,
         [Description("'newest' (default), or 'best' for the best topics first with one post each. In one topic, posts come newest first.")]
             string? order,
+        [Description("'all' (default) words in one post, or 'some' for the results of the search page, whose default order is 'best'.")]
+            string? match,
+        [Description("With match=some: false searches only for the words as they were typed.")] bool? typos,
         string? after,
         int? limit,
         ClaimsPrincipal user,
@@ -143,13 +146,16 @@ public static class ApiEndpoints
         CancellationToken cancel
     )
     {
-        var isBest = order == RankedSearch.Best;
+        var isQuestion = match == "some";
+        var isBest = order == RankedSearch.Best || (isQuestion && string.IsNullOrEmpty(order) && topic is null);
         var isRanked = isBest && topic is null && string.IsNullOrEmpty(kind);
         if (Page(isRanked ? null : after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
         var cursorFault = isRanked ? RankedSearch.CursorFault(after) : null;
         if (Invalid(("kind", items.KindFault(kind)), ("order", RankedSearch.OrderFault(order)), ("after", cursorFault)) is { } refused)
             return refused;
+        if (match is not (null or "" or "all" or "some"))
+            return Invalid(("match", "The match must be “all” or “some”."))!;
         var (filters, wrong) = SearchFilters.Of(channel, author, since, until);
         if (filters is null)
             return Invalid(wrong!.Value)!;
@@ -163,20 +169,26 @@ public static class ApiEndpoints
             return Invalid(("q", unknown))!;
         if (scope.Conversations is not null && Identity.IsUnconfirmed(user))
             return TokenLimits.Refused(user);
-        var found = SearchResult.Empty;
+        var (found, asked) = (SearchResult.Empty, isQuestion ? Question.Of(query, matchesSome: isBest, typos != false) : query);
         if (isRanked)
-            found = await ranked.FindAsync(query, scope, RankCursor.Of(after), count, user, cancel);
+            found = await ranked.FindAsync(asked, scope, RankCursor.Of(after), count, user, cancel);
         else if (string.IsNullOrEmpty(kind))
-            found = await search.FindAsync(query, scope, cursor, count, user, cancel);
+            found = await search.FindAsync(asked, scope, cursor, count, user, cancel);
         if (found.Fault is { } why)
             return Problem(503, why);
         var others = isRanked && after is not null ? [] : await items.FindAsync(query, scope, (kind, cursor, count), user, cancel);
-        var titled = await call.TitlesAsync(found.Hits.Select(hit => hit.Post));
-        var shown = found.Hits.Select(hit => hit with { Post = titled(hit.Post) });
-        List<SearchItem> hits = [.. shown.Select(h => isBest ? SearchItem.Ranked(h, query, call.Names) : SearchItem.Of(h, call.Names))];
+        var titled = await call.TitlesAsync(found.Hits.SelectMany(hit => hit.Passages(), (_, passage) => passage.Post));
+        var hits = found.Hits.Select(hit => SearchItem.Of(hit, found, isBest, post => PostItem.Of(titled(post), call.Names))).ToList();
         var next = found.NextRank?.ToString() ?? found.Next?.ToString();
         var named = topic is null && string.IsNullOrEmpty(kind + after) ? await names.FindAsync(query, user, cancel) : [];
-        return Results.Ok(new ListingOfSearchItem(hits, next, others) { Names = named, Partial = isBest ? found.IsPartial : null });
+        return Results.Ok(
+            new ListingOfSearchItem(hits, next, others)
+            {
+                Names = named,
+                Partial = isBest ? found.IsPartial : null,
+                Corrections = isQuestion ? found.Corrections : null,
+            }
+        );
     }
 
     private static async Task<IResult> CreateTopic(

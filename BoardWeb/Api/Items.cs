@@ -329,13 +329,31 @@ public sealed record SearchItem(PostItem Post, Guid Topic, string Title, string 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MorePosts { get; init; }
 
-    public static SearchItem Ranked(SearchHit hit, SearchQuery query, NodeNames names) =>
-        Of(hit, names) with
+    /// <summary>With <c>match=some</c>: the words that the topic lacks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Missing { get; init; }
+
+    /// <summary>With <c>match=some</c>: another post of the topic, if it has words that this one lacks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PassageItem? Further { get; init; }
+
+    /// <summary>With <c>match=some</c>: the accepted answer of the topic, if it has one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PassageItem? Answer { get; init; }
+
+    public static SearchItem Of(SearchHit hit, SearchResult result, bool isBest, Func<PostView, PostItem> item) =>
+        new(item(hit.Post), hit.Post.Topic, hit.Title, hit.Excerpt)
         {
-            MarkedTitle = SearchExcerpt.OfPlainText(query, hit.Title),
-            MorePosts = hit.More,
+            MarkedTitle = isBest ? SearchExcerpt.OfPlainText(result.Query, hit.Title) : null,
+            MorePosts = isBest ? hit.More : null,
+            Missing = result.Query.MatchesSome ? result.MissingIn(hit) : null,
+            Further = hit.Further is { } further ? new(item(further.Post), further.Excerpt) : null,
+            Answer = hit.Answer is { } answer ? new(item(answer.Post), answer.Excerpt) : null,
         };
 
     public static SearchItem Of(SearchHit hit, NodeNames names) =>
         new(PostItem.Of(hit.Post, names), hit.Post.Topic, hit.Title, hit.Excerpt);
 }
+
+/// <param name="Excerpt">As in <see cref="SearchItem"/>.</param>
+public sealed record PassageItem(PostItem Post, string Excerpt);

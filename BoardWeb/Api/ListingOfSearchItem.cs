@@ -13,7 +13,11 @@ public sealed record ListingOfSearchItem(IReadOnlyList<SearchItem> Items, string
     /// <summary>The channels, people and pages with such a name. Only the first page of a search without filters has some.</summary>
     public IReadOnlyList<FoundName> Names { get; init; } = [];
 
-    /// <summary>With <c>order=best</c>: true if so many posts match that only titles and the newest posts were ranked.</summary>
+    /// <summary>With <c>order=best</c>: true if a search without words has left older posts out.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Partial { get; init; }
+
+    /// <summary>With <c>match=some</c>: the words that find nothing, each with those that were searched for too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Correction>? Corrections { get; init; }
 }

@@ -99,10 +99,9 @@ public sealed partial class NewMembers : IDisposable
             || Identity.AccountOf(user) is not { } account
             || user.May(Right.SkipLimits)
             || user.HasClaim(Identity.Unlimited, "1")
-            || await PublishedAsync(account, limits.Wait, cancel) >= limits.Wait
         )
             return false;
-        return _search.IsComplete || Uuid7.TimeOf(_dates.Of(account)) + FallbackAge > _time.GetUtcNow();
+        return !await HasPublishedAsync(account, limits.Wait, cancel);
     }
 
     /// <summary>Why the user cannot upload files; null if they can.</summary>
@@ -118,9 +117,15 @@ public sealed partial class NewMembers : IDisposable
     }
 
     /// <summary>While posts cannot be counted, it depends on the age of the account, as in <see cref="IsHeldAsync"/>.</summary>
-    internal async Task<bool> HasPublishedAsync(Guid account, int posts, CancellationToken cancel) =>
-        await PublishedAsync(account, posts, cancel) >= posts
-        || (!_search.IsComplete && Uuid7.TimeOf(_dates.Of(account)) + FallbackAge < _time.GetUtcNow());
+    internal async Task<bool> HasPublishedAsync(Guid account, int posts, CancellationToken cancel)
+    {
+        // Asked before the count, because a new index can become complete meanwhile.
+        if (!_search.IsComplete && Uuid7.TimeOf(_dates.Of(account)) + FallbackAge < _time.GetUtcNow())
+            return true;
+        // A new index takes the newest posts first, so it soon has all of a young account.
+        await _search.ReachAsync(account, cancel);
+        return await PublishedAsync(account, posts, cancel) >= posts;
+    }
 
     public void Dispose() => _hourly.Dispose();
 

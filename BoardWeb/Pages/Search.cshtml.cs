@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Pages;
 
-/// <summary>Searches the whole board or one topic, with filters for channel, author and date.</summary>
+/// <summary>Searches the whole board or one topic, with filters. It reads the words as a <see cref="Question"/>.</summary>
 [Uses(SharedResource.Searches)]
 public sealed class SearchModel(
     BoardSearch search,
@@ -15,10 +15,14 @@ public sealed class SearchModel(
     ItemSearch items,
     NameSearch names,
     TopicReader topics,
+    TopicActivityReader activity,
     ChannelReader channels,
     PageLook look
 ) : BoardPage
 {
+    /// <summary>A result names so many of the words that it lacks.</summary>
+    public const int MaxMissing = 5;
+
     public string? Q { get; private set; }
 
     /// <summary>The slug of a channel; empty for all.</summary>
@@ -31,6 +35,16 @@ public sealed class SearchModel(
     public string? Since { get; private set; }
 
     public string? Until { get; private set; }
+
+    [BindProperty(Name = "solved", SupportsGet = true)]
+    public bool OnlySolved { get; set; }
+
+    [BindProperty(Name = "titles", SupportsGet = true)]
+    public bool InTitles { get; set; }
+
+    /// <summary>False searches only for the words as they were typed.</summary>
+    [BindProperty(SupportsGet = true)]
+    public bool? Typos { get; set; }
 
     /// <summary>The topic to search; null for the whole board.</summary>
     public TopicView? Topic { get; private set; }
@@ -46,10 +60,29 @@ public sealed class SearchModel(
     /// <summary>Without words, or in one topic, there is nothing to rank.</summary>
     public bool HasOrders => Query is { Wanted.Count: > 0 } && Topic is null && string.IsNullOrEmpty(Kind);
 
-    /// <summary>The best topics come first, with one post each.</summary>
+    /// <summary>The best topics come first, with one result each.</summary>
     public bool IsRanked { get; private set; }
 
     public SearchResult? Result { get; private set; }
+
+    /// <summary>Of the topics of the results.</summary>
+    public IReadOnlyDictionary<Guid, TopicActivity> Activity { get; private set; } = new Dictionary<Guid, TopicActivity>();
+
+    /// <summary>The topics of the results that have an accepted answer.</summary>
+    public HashSet<Guid> Solved { get; private set; } = [];
+
+    /// <summary>The words with a dash before them, if there are results only without these dashes; otherwise empty.</summary>
+    public string Excluded { get; private set; } = "";
+
+    /// <summary>The form for a new topic with the search as its title; null if the search is no question to the board.</summary>
+    public string? NewTopicAddress =>
+        HasOrders && Fault is null && !look.ShowsConversations
+            ? QueryHelpers.AddQueryString(
+                Channels.Any(each => each.Slug == Channel) ? $"/c/{Channel}/new" : "/new-topic",
+                "title",
+                Query!.Filters.IsEmpty ? Query.Text : string.Join(' ', Query.Wanted.Select(term => term.Text))
+            )
+            : null;
 
     /// <summary>The channels, people and pages, which come first.</summary>
     public IReadOnlyList<FoundName> Names { get; private set; } = [];
@@ -66,8 +99,6 @@ public sealed class SearchModel(
 
     public string Hint => string.Join(' ', search.Hints.Prepend(T["SearchHint"]));
 
-    public bool HasFilters => new[] { Channel, Author, Since, Until }.Any(value => !string.IsNullOrEmpty(value));
-
     /// <summary>The address of this search with other parameters. Null leaves one out.</summary>
     public string AddressWith(params ReadOnlySpan<(string Name, object? Value)> changed)
     {
@@ -80,6 +111,9 @@ public sealed class SearchModel(
             ["since"] = Since,
             ["until"] = Until,
             ["order"] = Order,
+            ["solved"] = OnlySolved ? "true" : null,
+            ["titles"] = InTitles ? "true" : null,
+            ["typos"] = Typos == false ? "false" : null,
         };
         foreach (var (name, value) in changed)
             parameters[name] = value?.ToString();
@@ -111,6 +145,7 @@ public sealed class SearchModel(
         Fault = invalid?.Fault ?? items.KindFault(kind) ?? RankedSearch.OrderFault(order) ?? RankedSearch.CursorFault(after);
         if (filters is null || Fault is not null)
             return FormWithErrors();
+        filters = filters with { InTitles = InTitles, Others = OnlySolved ? [SearchFilters.Solved] : [] };
         (var query, Fault) = search.Parse(Q, filters);
         if (query is null)
             return Fault is null ? Page() : FormWithErrors();
@@ -121,10 +156,8 @@ public sealed class SearchModel(
         var hasPosts = string.IsNullOrEmpty(kind);
         (Query, Result) = (query, SearchResult.Empty);
         IsRanked = HasOrders && order != RankedSearch.Newest && before is null;
-        if (IsRanked)
-            Result = await ranked.FindAsync(query, scope, RankCursor.Of(after), BoardSearch.PageSize, User, cancel);
-        else if (hasPosts)
-            Result = await search.FindAsync(query, scope, before, BoardSearch.PageSize, User, cancel);
+        if (hasPosts)
+            await FindPostsAsync(query, scope, before, RankCursor.Of(after), cancel);
         if (after is null)
             Others = await items.FindAsync(query, scope, (kind, before, BoardSearch.PageSize), User, cancel);
         if (HasOrders && after is null && before is null)
@@ -132,5 +165,27 @@ public sealed class SearchModel(
         Fault = Result.Fault;
         IsIncomplete = Fault is null && ((hasPosts && !search.IsComplete) || Others.Any(others => !others.Complete));
         return Fault is null ? Page() : FormWithErrors(StatusCodes.Status503ServiceUnavailable);
+    }
+
+    private async Task FindPostsAsync(SearchQuery query, SearchScope scope, Guid? before, RankCursor? after, CancellationToken cancel)
+    {
+        Result = await FindAsync(query, BoardSearch.PageSize);
+        List<Guid> found = [.. Result.Hits.Select(hit => hit.Post.Topic).Distinct()];
+        Activity = await activity.OfAsync(found, cancel);
+        Solved = [.. (await ranked.AnswersAsync(found, cancel)).Keys];
+        if (Result is not { Hits.Count: 0, Fault: null, Query.Unwanted.Count: > 0 } || before is not null || after is not null)
+            return;
+        if (search.Parse(query.TextWithoutDashes, query.Filters).Query is { } other && (await FindAsync(other, 1)).Hits.Count > 0)
+            Excluded = string.Join(", ", Result.Query.Unwanted.Select(term => term.Text));
+
+        Task<SearchResult> FindAsync(SearchQuery typed, int limit)
+        {
+            // The link to further posts of a topic lists those that its result has counted.
+            var matchesSome = IsRanked || (Topic is not null && Order == RankedSearch.Best);
+            var question = Question.Of(typed, matchesSome, Typos != false);
+            return IsRanked
+                ? ranked.FindAsync(question, scope, after, limit, User, cancel)
+                : search.FindAsync(question, scope, before, limit, User, cancel);
+        }
     }
 }

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Reading.Activity;
 using Connect.BoardWeb.Reading.Live;
+using Connect.BoardWeb.Reading.Search;
 
 namespace Connect.BoardWeb.Features.Answers;
 
@@ -17,7 +18,7 @@ internal sealed class AnswersFeature : Feature
         services.AddSingleton<IDependentPosts>(p => p.GetRequiredService<AnswerReader>());
         services.AddSingleton<IAnsweredTopics>(p => p.GetRequiredService<AnswerReader>());
         services.AddSingleton<AnswerWriter>().AddSingleton(AnswerWriter.Notice).AddSingleton<IPostPart, AnswerMarks>();
-        services.AddSingleton<IContributionPart, AcceptedAnswers>();
+        services.AddSingleton<IContributionPart, AcceptedAnswers>().AddSingleton<ISearchFilter, SolvedFilter>();
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Answers/_Accept.cshtml"));
         AddTopicDetail(services, "answer", details => details.OfType<Answered>().FirstOrDefault()?.Post);
     }

@@ -45,6 +45,10 @@ internal static class EventTable
         return SeriesTables.WithDates(connection, feed, SeriesTables.WithRepetition(connection, feed, Read(connection, which)));
     }
 
+    /// <summary>As <see cref="Latest"/>, without their repetitions.</summary>
+    public static List<StoredEvent> WithoutDates(DbConnection connection, IEnumerable<Guid> posts) =>
+        Read(connection, $"e.post_id IN ({ListOf(posts)}) AND {IsLatest}");
+
     /// <summary>As <see cref="Latest"/>, with what their posts say.</summary>
     public static List<StoredEvent> WithPosts(DbConnection connection, ChangeFeed feed, IEnumerable<Guid>? posts)
     {

@@ -8,6 +8,7 @@ using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Reading.Search;
 
 namespace Connect.BoardWeb.Features.Events;
 
@@ -23,6 +24,7 @@ internal sealed class EventsFeature : Feature
         services.AddJobs<EventNotices>().AddSingleton<INoticeDetails, EventNoticeDetails>();
         services.AddSingleton(EventNotices.Reminder).AddSingleton(EventNotices.Changed).AddSingleton(EventNotices.Cancelled);
         services.AddSingleton(EventNotices.DateReminder).AddSingleton(EventNotices.DateCancelled).AddSingleton(EventNotices.DateRestored);
+        services.AddSingleton<ISearchedPart, EventsInSearch>();
         EventHooks.Add(services);
         PersonalCalendar.Add(services);
         services.AddProjection<EventCommitments>().AddSingleton<ICommitments>(p => p.GetRequiredService<EventCommitments>());

@@ -41,6 +41,9 @@ public sealed class TopicTable
     /// <summary>The merged topics that are not hidden as their latest decision says, at least for one reader.</summary>
     private readonly HashSet<Guid> _overruled = [];
 
+    /// <summary>The topics in the lists of channels that not all readers of their channel can see.</summary>
+    private readonly HashSet<Guid> _restricted = [];
+
     /// <summary>Raised after the <see cref="TopicEntry.Readers"/> of a topic have changed. The table is locked meanwhile.</summary>
     public event Action<Guid>? ReadersChanged;
 
@@ -57,6 +60,16 @@ public sealed class TopicTable
             lock (_gate)
                 return _topics.Count;
         }
+    }
+
+    /// <summary>The number of topics in a reader's lists of channels.</summary>
+    public int CountSeenBy(Viewer viewer)
+    {
+        lock (_gate)
+            return _channels.Where(channel => IsOpen(channel.Key)).Sum(channel => channel.Value.Recent.Count + channel.Value.Pinned.Count)
+                - _restricted.Select(id => _topics[id]).Count(topic => IsOpen(topic.Channel) && !IsSeenBy(viewer, topic));
+
+        bool IsOpen(Guid channel) => _audiences.GetValueOrDefault(channel).Includes(viewer);
     }
 
     public bool Contains(Guid topic)
@@ -453,6 +466,10 @@ public sealed class TopicTable
         if (PlaceOf(after) is { } place)
             foreach (var list in ListsOf(after))
                 list.Add(place);
+        if (after.Readers is { People: null } and not { Audience: Audience.Everybody, Hidden: false, HeldFor: null })
+            _restricted.Add(after.Id);
+        else
+            _restricted.Remove(after.Id);
         if (before?.Readers != after.Readers)
             ReadersChanged?.Invoke(after.Id);
         if (before?.Title != after.Title)

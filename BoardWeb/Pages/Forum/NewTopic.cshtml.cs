@@ -58,6 +58,9 @@ public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader
         }
         else if (Channel is not null)
             Body = Templates.GetValueOrDefault(Channel.Id);
+        // From a search that has found no answer. A draft is not overwritten.
+        if (string.IsNullOrEmpty(Title + Kept?.Body))
+            Title = Request.Query["title"];
         return Page();
     }
 

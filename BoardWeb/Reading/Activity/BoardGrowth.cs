@@ -4,7 +4,6 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Search;
 using Connect.Node.Database;
-using Microsoft.Data.Sqlite;
 
 namespace Connect.BoardWeb.Reading.Activity;
 
@@ -42,21 +41,14 @@ public sealed class BoardGrowth(SearchIndexer indexer, TopicDirectory directory,
         }
     }
 
-    private Growth Read(SqliteConnection connection, GrowthPeriod period, CancellationToken cancel)
+    private Growth Read(IndexReader index, GrowthPeriod period, CancellationToken cancel)
     {
         var scope = SearchScope.Everything with { Gate = new(directory, Viewer.Staff with { OnlyPublished = true }) };
-        using var command = SearchIndex.Command(
-            connection,
-            "SELECT number, id, topic, author, is_first FROM entry WHERE number >= @first AND number < @end ORDER BY number",
-            ("@first", SearchIndex.Number(new DateTimeOffset(period.First.AddDays(-period.Days), TimeSpan.Zero))),
-            ("@end", SearchIndex.Number(new DateTimeOffset(period.Today.AddDays(1), TimeSpan.Zero)))
-        );
-        using var rows = command.ExecuteReader();
+        var from = new DateTimeOffset(period.First.AddDays(-period.Days), TimeSpan.Zero);
         var tally = new PostTally(period);
-        while (rows.Read())
+        foreach (var entry in index.Between(from, new(period.Today.AddDays(1), TimeSpan.Zero)))
         {
             cancel.ThrowIfCancellationRequested();
-            var entry = IndexEntry.In(rows.Handle!);
             if (scope.Admits(entry) && scope.TopicOf(entry.Topic) is { Hidden: false, HeldFor: null })
                 tally.Add(entry.Topic, merged.Resolve(entry.Author), Uuid7.TimeOf(entry.Id), entry.IsFirst);
         }

@@ -3,7 +3,6 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Search;
-using Microsoft.Data.Sqlite;
 
 namespace Connect.BoardWeb.Reading.Activity;
 
@@ -43,7 +42,7 @@ public sealed class Contributions(
 
     private readonly Cache<(Guid Account, Viewer Viewer), Counts> _kept = new(MaxKept);
 
-    /// <summary>Empty while the index is not available.</summary>
+    /// <summary>Empty while the index is not available or is being built.</summary>
     public async Task<List<Contribution>> OfAsync(Guid account, Viewer viewer, CancellationToken cancel)
     {
         if (await CountAsync(account, viewer, cancel) is not { } counts)
@@ -56,7 +55,7 @@ public sealed class Contributions(
         ];
     }
 
-    /// <summary>The number of posts by account; null while the index is not available.</summary>
+    /// <summary>The number of posts by account; null while the index is not available or is being built.</summary>
     public Task<Dictionary<Guid, int>?> PostsOfAsync(IReadOnlyList<Guid> accounts, Viewer viewer, CancellationToken cancel) =>
         ReadAsync(accounts, viewer, entries => entries.Count(), cancel);
 
@@ -84,37 +83,20 @@ public sealed class Contributions(
         CancellationToken cancel
     )
     {
-        if (indexer.Index is not { } index)
+        if (indexer.Index is not { } index || indexer.IsBuilding)
             return null;
         await directory.DecidedAsync(cancel);
         var scope = SearchScope.Everything with { Gate = new(directory, viewer with { OnlyPublished = true }) };
         try
         {
             return await index.ReadAsync(
-                c => accounts.ToDictionary(id => id, id => fold(PostsOf(c, id, cancel).Where(scope.Admits))),
+                reader => accounts.ToDictionary(id => id, id => fold(reader.WrittenBy(merged.WithParts(id)).Where(scope.Admits))),
                 cancel
             );
         }
         catch (ObjectDisposedException)
         {
             return null; // the index is being replaced
-        }
-    }
-
-    /// <summary>The latest first, without notes for staff.</summary>
-    private IEnumerable<IndexEntry> PostsOf(SqliteConnection connection, Guid account, CancellationToken cancel)
-    {
-        const string Sql = """
-            SELECT number, id, entry.topic, entry.author, is_first FROM word CROSS JOIN entry ON number = word.rowid
-            WHERE word MATCH @match AND word.rowid >= 0 ORDER BY word.rowid DESC
-            """;
-        var match = string.Join(" OR ", merged.WithParts(account).Select(author => $"author : \"{author:N}\""));
-        using var command = SearchIndex.Command(connection, Sql, ("@match", match));
-        using var rows = command.ExecuteReader();
-        while (rows.Read())
-        {
-            cancel.ThrowIfCancellationRequested();
-            yield return IndexEntry.In(rows.Handle!);
         }
     }
 

@@ -9,28 +9,6 @@ using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Reading.Search;
 
-/// <summary>A search result.</summary>
-/// <param name="Title">The title of the topic.</param>
-/// <param name="Excerpt">The matching part of the text as safe HTML.</param>
-public sealed record SearchHit(PostView Post, string Title, string Excerpt)
-{
-    /// <summary>In a <see cref="RankedSearch"/>, the number of further ranked posts of the topic.</summary>
-    public int More { get; init; }
-}
-
-/// <summary>A page of results, or the reason why the search failed.</summary>
-/// <param name="Next">The cursor of the next page; null at the end.</param>
-public sealed record SearchResult(IReadOnlyList<SearchHit> Hits, Guid? Next, string? Fault)
-{
-    public static SearchResult Empty { get; } = new([], null, null);
-
-    /// <summary>A <see cref="RankedSearch"/> has this instead of <see cref="Next"/>.</summary>
-    public RankCursor? NextRank { get; init; }
-
-    /// <summary>A <see cref="RankedSearch"/> has left older matches out.</summary>
-    public bool IsPartial { get; init; }
-}
-
 /// <summary>Searches posts. Matches pass the <see cref="SearchGate"/> before they are paged, so hidden ones change no answer.</summary>
 public sealed class BoardSearch(
     SearchIndexer indexer,
@@ -40,6 +18,7 @@ public sealed class BoardSearch(
     AccountReader accounts,
     MergedAccounts merged,
     RowDates dates,
+    TimeProvider time,
     IEnumerable<ISearchFilter> topicFilters
 )
 {
@@ -53,6 +32,9 @@ public sealed class BoardSearch(
 
     /// <summary>In filters, the name of the channel that stands for private conversations. Other searches do not cover them.</summary>
     private const string Messages = "messages";
+
+    /// <summary>In filters, the name of the channel that stands for all titles.</summary>
+    private const string Titles = "title";
 
     /// <summary>In filters, the name of the user who searches.</summary>
     private const string Me = "me";
@@ -78,10 +60,13 @@ public sealed class BoardSearch(
     {
         var (inside, by) = (new List<Guid>(), new List<Guid>());
         IReadOnlyList<Guid>? conversations = null;
+        var inTitles = filters.InTitles;
         foreach (var slug in filters.Channels)
         {
             if (await channels.FindAsync(slug.ToLowerInvariant(), user, cancel) is { } channel)
                 inside.AddRange(channel.IdsWithSubchannels(user));
+            else if (slug == Titles)
+                inTitles = true;
             else if (slug == Messages && Identity.AccountOf(user) is not null)
                 conversations =
                 [
@@ -110,7 +95,7 @@ public sealed class BoardSearch(
             var matching = await topicFilters.First(filter => filter.Name == name).TopicsAsync(value, user, cancel);
             topics = [.. topics?.Intersect(matching) ?? matching];
         }
-        return (new(topic, inside, by, filters.From, filters.Until, conversations) { Topics = topics }, null);
+        return (new(topic, inside, by, filters.From, filters.Until, conversations) { Topics = topics, InTitles = inTitles }, null);
     }
 
     /// <summary>
@@ -134,14 +119,14 @@ public sealed class BoardSearch(
     {
         return RunAsync(query, scope, user, PageAsync, cancel);
 
-        async Task<SearchResult> PageAsync(SearchIndex index, SearchScope gated, CancellationToken soon)
+        async Task<SearchResult> PageAsync(SearchIndex index, SearchQuery mended, SearchScope gated, CancellationToken soon)
         {
             var hits = new List<SearchHit>();
             List<Guid> found;
             // One turn, unless a match was deleted or hidden a moment ago.
             do
             {
-                found = await NewestAsync(index, query, gated, before, limit + 1, soon);
+                found = await NewestAsync(index, mended, gated, before, limit + 1, soon);
                 hits.AddRange(await HitsAsync(gated, found, soon));
                 before = found.LastOrDefault();
             } while (found.Count > limit && hits.Count <= limit);
@@ -149,12 +134,13 @@ public sealed class BoardSearch(
         }
     }
 
-    /// <summary>Runs a search with the reader's gate in its scope, and with the deadline. Then it adds the excerpts.</summary>
+    /// <summary>Runs a search with the reader's gate in its scope, with its typos mended, and with the deadline. Then it adds the
+    /// excerpts.</summary>
     internal async Task<SearchResult> RunAsync(
         SearchQuery query,
         SearchScope scope,
         Viewer viewer,
-        Func<SearchIndex, SearchScope, CancellationToken, Task<SearchResult>> find,
+        Func<SearchIndex, SearchQuery, SearchScope, CancellationToken, Task<SearchResult>> find,
         CancellationToken cancel
     )
     {
@@ -165,9 +151,11 @@ public sealed class BoardSearch(
         soon.CancelAfter(Deadline);
         try
         {
-            var gate = new SearchGate(directory, viewer with { OnlyPublished = !scope.WithRemoved });
-            var result = await find(index, scope with { Gate = gate }, soon.Token);
-            return result with { Hits = [.. result.Hits.Select(WithExcerpt)] };
+            var gated = scope with { Gate = new(directory, viewer with { OnlyPublished = !scope.WithRemoved }) };
+            if (query.MendsTypos)
+                query = await index.ReadAsync(reader => new Typos(reader, gated, soon.Token).Mended(query), soon.Token);
+            var result = await find(index, query, gated, soon.Token);
+            return result with { Hits = [.. result.Hits.Select(WithExcerpt)], Query = result.WithAccents(query) };
         }
         catch (Exception e) when (e is OperationCanceledException && !cancel.IsCancellationRequested || e is ObjectDisposedException)
         {
@@ -177,7 +165,12 @@ public sealed class BoardSearch(
         SearchHit WithExcerpt(SearchHit hit)
         {
             cancel.ThrowIfCancellationRequested(); // each excerpt parses a whole post
-            return hit with { Excerpt = SearchExcerpt.Of(query, hit.Post.ShownBody) };
+            return hit with
+            {
+                Excerpt = SearchExcerpt.OfPost(query, hit.Post, time.GetUtcNow()),
+                Further = hit.Further is { } further ? WithExcerpt(further) : null,
+                Answer = hit.Answer is { } answer ? WithExcerpt(answer) : null,
+            };
         }
     }
 
@@ -187,7 +180,7 @@ public sealed class BoardSearch(
         var (read, hits) = (await posts.FindCurrentAsync(found, gated.Gate!.Viewer, cancel), new List<SearchHit>());
         foreach (var id in found)
             if (read.GetValueOrDefault(id) is { IsDeleted: false } post && gated.TopicOf(post.Topic) is { } topic)
-                hits.Add(new(post, topic.Title, ""));
+                hits.Add(new(post, topic.Title, "") { Channel = topic.Channel });
         return hits;
     }
 

@@ -30,7 +30,7 @@ public sealed class ItemSearch(IEnumerable<ISearchSource> sources, TopicDirector
     )
     {
         var (isPreview, found) = (string.IsNullOrEmpty(page.Kind), new List<FoundItems>());
-        if (scope is not { Topic: null, Topics: null, Conversations: null } || (isPreview && page.Before is not null))
+        if (scope is not { Topic: null, Topics: null, Conversations: null, InTitles: false } || (isPreview && page.Before is not null))
             return found;
         scope = scope with { Gate = new(directory, Viewer.Of(user) with { OnlyPublished = true }) };
         var limit = Math.Min(page.Limit, isPreview ? Preview : MaxPage);

@@ -1,91 +1,131 @@
-using Microsoft.Data.Sqlite;
-using SQLitePCL;
-
 namespace Connect.BoardWeb.Reading.Search;
 
-/// <summary>What the index knows of a post besides its words.</summary>
-/// <param name="IsFirst">It has the title of its topic.</param>
-internal readonly record struct IndexEntry(Guid Id, Guid Topic, Guid Author, bool IsFirst)
+/// <summary>Reads the matching posts of one search that its scope admits, newest first.</summary>
+internal sealed class MatchFinder(IndexReader index, SearchQuery query, SearchScope scope)
 {
-    /// <summary>The current row of a query for all columns of the table <c>entry</c>.</summary>
-    public static IndexEntry In(sqlite3_stmt row) =>
-        new(
-            SqliteStatements.IdIn(row, 1),
-            SqliteStatements.IdIn(row, 2),
-            SqliteStatements.IdIn(row, 3),
-            raw.sqlite3_column_int(row, 4) != 0
-        );
-}
+    private const string Texts = "title body";
 
-/// <summary>Reads the matches of one search that its scope admits, newest first.</summary>
-internal sealed class MatchFinder(SqliteConnection connection, SearchQuery query, SearchScope scope)
-{
-    /// <summary>The deadline begins again after so many skipped matches, because a timeout would tell of them. About 10 ms.</summary>
-    private const int SkippedAtOnce = 10_000;
+    /// <summary>Each topic needs a lookup. Of more, it is faster to skip the matches of other topics.</summary>
+    private const int MaxTopics = 256;
 
-    /// <summary>The deadline of a query of the index. 1 s.</summary>
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(1);
+    private readonly List<List<TermVariant>> _wanted =
+    [
+        .. Needed(query).Select(terms => terms.SelectMany(term => IndexExpression.VariantsOf(term, index)).ToList()),
+    ];
+    private readonly List<TermVariant> _unwanted = IndexExpression.UnwantedOf(query, index);
 
-    /// <summary>All matches in titles are needed, and FTS5 skips through the long list of a language twice as fast forwards.</summary>
-    private bool ReadsForwards => scope.InTitles;
+    /// <summary>The expressions that are read beside the matches to check them, with their place; null after their end.</summary>
+    private readonly Dictionary<(IndexPart Part, string Match), IEnumerator<long>?> _cursors = [];
 
-    /// <summary>Lazy: the index is read as far as the caller reads, unless it <see cref="ReadsForwards"/>.</summary>
+    private readonly Dictionary<(IndexPart Part, int Languages), Check> _checks = [];
+
+    private bool InTitles => scope.InTitles && _wanted.Count > 0;
+
+    /// <summary>Lazy: the index is read as far as the caller reads.</summary>
     public IEnumerable<IndexEntry> Before(Guid? before, CancellationToken cancel)
     {
-        using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var interrupting = soon.Token.Register(() => raw.sqlite3_interrupt(connection.Handle));
-        var match = new IndexExpression(beginning => SearchVocabulary.StartingWith(beginning, connection)).Of(query, scope);
-        soon.CancelAfter(Deadline); // only now, because the vocabulary has hidden words too
-        var last = (Number: before is { } b ? SearchIndex.Number(b) : long.MaxValue, Id: before ?? Guid.Empty);
-        var (first, end) = (scope.From is { } from ? SearchIndex.Number(from) : 0, last.Number);
-        while (SearchIndex.Scalar(connection, SearchIndex.IdOfNumber, ("@number", end)) is not null)
-            end++;
-        end = Math.Min(end, scope.Until is { } until ? SearchIndex.Number(until) : long.MaxValue);
-        // A post whose number was taken has a higher one. It waits here for its proper place, which is equal on all nodes.
-        var waiting = new PriorityQueue<IndexEntry, (long Number, Guid Id)>(Comparer<(long, Guid)>.Create((x, y) => y.CompareTo(x)));
-        if (scope.Gate is { ShowsPostsForModerators: true } && SearchIndex.Scalar(connection, "SELECT MIN(number) FROM entry") is < 0L)
-            foreach (var (_, post) in Read(match, first - SearchIndex.Apart, Math.Min(end - SearchIndex.Apart, 0), soon))
-                Add(post);
-        foreach (var (number, post) in Read(match, first, end, soon))
+        var (first, end) = scope.IdsBefore(before);
+        var (range, showsNotes) = (IndexRow.Between(first, end), scope.Gate is { ShowsPostsForModerators: true });
+        try
         {
-            Add(post);
-            while (!ReadsForwards && waiting.TryPeek(out _, out var place) && place.Number >= number)
-                yield return waiting.Dequeue();
+            foreach (var post in IndexReader.ById(Candidates(range, cancel).Where(IsFound), newestFirst: true))
+                yield return post;
         }
-        while (waiting.Count > 0)
-            yield return waiting.Dequeue();
-
-        void Add(IndexEntry post)
+        finally
         {
-            if ((SearchIndex.Number(post.Id), post.Id) is var place && place.CompareTo(last) < 0)
-                waiting.Enqueue(post, place);
+            foreach (var cursor in _cursors.Values)
+                cursor?.Dispose();
+        }
+
+        bool IsFound(IndexEntry post)
+        {
+            cancel.ThrowIfCancellationRequested();
+            var isInScope = post.Id >= first && post.Id < end && (showsNotes || !post.IsForModerators) && scope.Admits(post);
+            return isInScope && Fits(post, range.First);
         }
     }
 
-    private IEnumerable<(long Number, IndexEntry Post)> Read(string? match, long first, long end, CancellationTokenSource soon)
+    /// <summary>A post needs one term of each group.</summary>
+    private static IEnumerable<SearchTerm[]> Needed(SearchQuery query)
     {
-        var (tables, number) = match is null
-            ? ("entry WHERE", "number")
-            : ("word CROSS JOIN entry ON number = word.rowid WHERE word MATCH @match AND", "word.rowid");
-        using var command = SearchIndex.Command(
-            connection,
-            $"""
-            SELECT number, id, entry.topic, entry.author, is_first FROM {tables} {number} >= @first AND {number} < @end
-            ORDER BY {number} {(ReadsForwards ? "ASC" : "DESC")}
-            """,
-            ("@match", match ?? ""),
-            ("@first", first),
-            ("@end", end)
+        var required = query.Wanted.Where(term => term.IsExact || !query.MatchesSome).ToList();
+        return required.Count == 0 && query.Wanted.Count > 0 ? [[.. query.Wanted]] : required.Chunk(1);
+    }
+
+    /// <summary>In the order of their rows. They have the forms of any language, and can have unwanted terms.</summary>
+    private IEnumerable<IndexEntry> Candidates((long First, long Last) range, CancellationToken cancel)
+    {
+        if (_wanted.Count == 0 && LimitsIn(IndexPart.All[0]) is [])
+            return index.EntriesIn(range, newestFirst: true);
+        var parts = IndexPart.All.Select(part =>
+            WantedIn(part, SearchLanguage.Any) is { } match ? index.Rows(part, match, range, newestFirst: true) : []
         );
-        soon.Token.ThrowIfCancellationRequested(); // only a running statement can be interrupted
-        using var rows = command.ExecuteReader();
-        for (var skipped = 0; rows.Read(); )
+        return IndexReader.Merged([.. parts], newestFirst: true).Select(found => found.Row).Where(IsNeeded).Select(index.EntryOf);
+
+        bool IsNeeded(long row)
         {
-            var post = IndexEntry.In(rows.Handle!);
-            if (scope.Admits(post))
-                yield return (rows.GetInt64(0), post);
-            else if (++skipped % SkippedAtOnce == 0)
-                soon.CancelAfter(Deadline);
+            cancel.ThrowIfCancellationRequested();
+            return (IndexRow.KindOf(row) == RowKind.Title) == InTitles
+                && (scope.Gate is null || scope.TopicOf(index.Slots.TopicOf(row)) is not null);
         }
     }
+
+    /// <summary>Null if the part has no match.</summary>
+    private string? WantedIn(IndexPart part, int languages)
+    {
+        List<string?> all = [.. _wanted.Select(term => IndexExpression.AnyOf(term, part, languages, Texts)), .. LimitsIn(part)];
+        return all.Contains(null) ? null : string.Join(" AND ", all);
+    }
+
+    /// <summary>Null stands for a limit that nothing in the part meets. <see cref="SearchScope.Admits"/> checks the rest.</summary>
+    private List<string?> LimitsIn(IndexPart part)
+    {
+        var limits = new List<string?>();
+        if (scope.Topic is { } topic)
+            limits.Add(Among([topic]));
+        if (scope.Conversations is { } conversations)
+            limits.Add(Among(conversations));
+        if (scope.Topics is { Count: <= MaxTopics } topics)
+            limits.Add(Among(topics));
+        if (scope.Channels.Count > 0)
+            limits.Add(IndexExpression.Is("channel", scope.Channels));
+        if (scope.Authors.Count > 0)
+            limits.Add(IndexExpression.Is("author", scope.Authors));
+        return limits;
+
+        string? Among(IEnumerable<Guid> ids) =>
+            ids.Where(id => IndexPart.Of(id) == part).ToList() is { Count: > 0 } own ? IndexExpression.Is("topic", own) : null;
+    }
+
+    /// <summary>Whether a candidate has the wanted terms in the forms of its own language, and no unwanted one.</summary>
+    private bool Fits(IndexEntry post, long firstRow)
+    {
+        var part = IndexPart.Of(post.Topic);
+        if (!_checks.TryGetValue((part, post.Languages), out var check))
+        {
+            var wanted = WantedIn(part, post.Languages);
+            var unwanted = IndexExpression.AnyOf(_unwanted, part, post.Languages, Texts);
+            _checks[(part, post.Languages)] = check = new(wanted, wanted == WantedIn(part, SearchLanguage.Any), unwanted);
+        }
+        var row = InTitles ? IndexRow.TitleOf(post.Row) : post.Row;
+        return (check.IsMet || Has(part, check.Wanted, row, firstRow)) && !Has(part, check.Unwanted, post.Row, firstRow);
+    }
+
+    /// <param name="row">Lower than in all earlier calls for this expression.</param>
+    private bool Has(IndexPart part, string? match, long row, long firstRow)
+    {
+        if (match is null)
+            return false;
+        if (!_cursors.TryGetValue((part, match), out var cursor))
+            cursor = Advanced(index.Rows(part, match, (firstRow, row), newestFirst: true).GetEnumerator());
+        while (cursor?.Current > row)
+            cursor = Advanced(cursor);
+        _cursors[(part, match)] = cursor;
+        return cursor?.Current == row;
+
+        static IEnumerator<long>? Advanced(IEnumerator<long> rows) => rows.MoveNext() ? rows : null;
+    }
+
+    /// <param name="IsMet">All candidates have what is wanted.</param>
+    private sealed record Check(string? Wanted, bool IsMet, string? Unwanted);
 }

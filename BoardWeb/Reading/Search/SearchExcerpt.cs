@@ -27,12 +27,19 @@ public static class SearchExcerpt
         return OfPlainText(query, Excerpt.PlainText(SourceOf(query, Spoilers.Remove(body))));
     }
 
+    /// <summary>The same for a post. What it has besides its text, such as the place of an event, comes first if it matches.</summary>
+    public static string OfPost(SearchQuery query, PostView post, DateTimeOffset now)
+    {
+        var details = post.Details.OfType<IDetailInWords>().SelectMany(detail => detail.InWords(now));
+        var matching = details.Where(line => Marks(query, line).Count > 0).Take(1).Select(line => OfPlainText(query, line));
+        return string.Join(" · ", matching.Append(Of(query, post.ShownBody)).Where(part => part.Length > 0));
+    }
+
     /// <summary>As <see cref="Of"/>, for a text that is not Markdown.</summary>
     /// <param name="inAnyLanguage">Marks the word forms of all languages, which <see cref="ShortTexts"/> finds.</param>
     public static string OfPlainText(SearchQuery query, string text, bool inAnyLanguage = false)
     {
-        var words = SearchWords.Of(text);
-        var marks = Marks(query, words, inAnyLanguage);
+        var marks = Marks(query, text, inAnyLanguage);
         var (start, end) = Part(text, marks);
         var html = new StringBuilder(start > 0 ? "…" : "");
         var at = start;
@@ -54,22 +61,19 @@ public static class SearchExcerpt
             return body;
         var part = body[Math.Max(0, first - Around)..Math.Min(body.Length, first + Around)];
         // The match may be inside another word or in the address of a link.
-        return Marks(query, SearchWords.Of(Excerpt.PlainText(part))).Count > 0 ? part : body;
+        return Marks(query, Excerpt.PlainText(part)).Count > 0 ? part : body;
     }
 
     /// <summary>The places of the matching words, in order and without overlaps.</summary>
-    private static List<(int Start, int End)> Marks(SearchQuery query, IReadOnlyList<SearchWord> words, bool inAnyLanguage = false)
+    private static List<(int Start, int End)> Marks(SearchQuery query, string text, bool inAnyLanguage = false)
     {
-        var marks = new List<(int Start, int End)>();
-        var languages = inAnyLanguage ? [SearchLanguage.Unknown] : SearchLanguage.Of(words);
+        var (marks, words) = (new List<(int Start, int End)>(), SearchWords.Of(text));
+        var (languages, pieces) = (inAnyLanguage ? SearchLanguage.Any : SearchLanguage.MaskOf(words), Identifiers.PiecesOf(text, words));
         foreach (var term in query.Wanted.SelectMany(t => t.Alternatives.Prepend(t)))
         {
-            var forms = FormsOf(term, words, languages);
-            for (var i = 0; i + term.Words.Count <= words.Count; i++)
-            {
-                if (forms.Contains(words[i].Text) || IsAt(term, words, i))
-                    marks.Add((words[i].Start, words[i + term.Words.Count - 1].End));
-            }
+            marks.AddRange(PlacesOf(term, words, languages));
+            if (!term.IsExact && pieces.Count > 0)
+                marks.AddRange(PlacesOf(term, pieces, languages));
         }
         marks.Sort();
         var separate = new List<(int Start, int End)>();
@@ -83,17 +87,14 @@ public static class SearchExcerpt
         return separate;
     }
 
-    private static HashSet<string> FormsOf(SearchTerm term, IReadOnlyList<SearchWord> words, IReadOnlyList<string> languages) =>
-        term.Forms is not { } word
-            ? []
-            :
-            [
-                .. word.Among(words.Select(w => w.Text).Distinct())
-                    .Where(found =>
-                        found.Language.HasOwnScript || languages.Contains(found.Language.Code) || languages.Contains(SearchLanguage.Unknown)
-                    )
-                    .SelectMany(found => found.Forms),
-            ];
+    private static IEnumerable<(int Start, int End)> PlacesOf(SearchTerm term, IReadOnlyList<SearchWord> words, int languages)
+    {
+        var found = term.Forms?.Among(words.Select(word => word.Text)) ?? [];
+        var forms = found.Where(form => (form.Languages & languages) != 0).Select(form => form.Form).ToHashSet();
+        for (var i = 0; i + term.Words.Count <= words.Count; i++)
+            if (forms.Contains(words[i].Text) || IsAt(term, words, i))
+                yield return (words[i].Start, words[i + term.Words.Count - 1].End);
+    }
 
     private static bool IsAt(SearchTerm term, IReadOnlyList<SearchWord> words, int place)
     {

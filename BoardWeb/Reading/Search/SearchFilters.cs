@@ -16,6 +16,9 @@ public sealed record SearchFilters(
 {
     public static readonly SearchFilters None = new([], []);
 
+    /// <summary>The one of the <see cref="Others"/> for which the page has a switch.</summary>
+    public static readonly (string Name, string Value) Solved = ("is", "solved");
+
     private const string Channel = "in",
         Author = "from",
         After = "after",
@@ -23,6 +26,9 @@ public sealed record SearchFilters(
 
     /// <summary>The typed <see cref="ISearchFilter"/>s. All of them must match.</summary>
     public IReadOnlyList<(string Name, string Value)> Others { get; init; } = [];
+
+    /// <summary>The words must be in the title.</summary>
+    public bool InTitles { get; init; }
 
     /// <summary>There is no limit.</summary>
     public bool IsEmpty => !HasNames && From is null && Until is null;
@@ -87,7 +93,8 @@ public sealed record SearchFilters(
             others.Until ?? Until
         )
         {
-            Others = others.Others,
+            Others = [.. Others, .. others.Others],
+            InTitles = InTitles,
         };
 
     /// <summary>A year, month or day in UTC: <c>2026</c>, <c>2026-05</c> or <c>2026-05-01</c>.</summary>

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.Node;
@@ -11,7 +12,7 @@ using Microsoft.Data.Sqlite;
 namespace Connect.BoardWeb.Reading.Search;
 
 /// <summary>
-/// Updates this node's <see cref="SearchIndex"/>, about a second after posts arrive. After the first start it indexes all posts. If the
+/// Updates this node's <see cref="SearchIndex"/>, about a second after posts arrive. A new index gets the newest posts first. If the
 /// index fails, for example because the disk is full, only the search is affected. Indexing pauses while the server catches up after an
 /// outage, during a large import, and during a flood of writes.
 /// </summary>
@@ -20,6 +21,7 @@ public sealed class SearchIndexer(
     ChangeFeed feed,
     NodeNames nodes,
     NodeSettings settings,
+    IEnumerable<ISearchedPart> parts,
     TimeProvider time,
     ILogger<SearchIndexer> log
 ) : BackgroundService
@@ -27,11 +29,19 @@ public sealed class SearchIndexer(
     private static readonly TimeSpan UpdateInterval = TimeSpan.FromSeconds(1),
         RetryInterval = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long <see cref="ReachAsync"/> waits, and how often it looks.</summary>
+    private static readonly TimeSpan ReachTimeout = TimeSpan.FromSeconds(5),
+        ReachInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly Table[] _tables = SearchUpdate.TablesWith(parts);
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly CatchUpDetector _catchingUp = new(time);
     private volatile SearchIndex? _index;
     private volatile string? _fault = "This server has not opened its search index yet. Try again in a few seconds.";
     private volatile bool _complete;
+
+    /// <summary>As <see cref="SearchIndex.UnreadBelow"/>, for other threads.</summary>
+    private volatile StrongBox<Guid>? _unreadBelow;
     private bool _hadWholeTopics,
         _isCalm;
     private SearchRepair? _repair;
@@ -49,7 +59,18 @@ public sealed class SearchIndexer(
     /// <summary>True if the index contains all posts, except for the latest ones.</summary>
     public bool IsComplete => _complete;
 
-    /// <summary>Indexes everything that the server has now, and finishes the comparison after a repair. It makes no pauses.</summary>
+    /// <summary>True while a new index lacks older posts.</summary>
+    public bool IsBuilding => _unreadBelow is not null;
+
+    /// <summary>Waits a few seconds at most until a new index has the posts since this id.</summary>
+    public async Task ReachAsync(Guid since, CancellationToken cancel)
+    {
+        var began = time.GetTimestamp();
+        while (Index is not null && _unreadBelow?.Value > since && time.GetElapsedTime(began) < ReachTimeout)
+            await Task.Delay(ReachInterval, time, cancel);
+    }
+
+    /// <summary>Indexes everything that the server has now, and finishes comparisons and purges. It makes no pauses.</summary>
     public async Task CatchUpAsync(CancellationToken cancel)
     {
         await feed.Started.WaitAsync(cancel);
@@ -91,7 +112,7 @@ public sealed class SearchIndexer(
                 }
                 await time.NextTickAsync(pace, stoppingToken);
                 // With a limit, for work that has failed or paused. A turn without work sends no statement.
-                await feed.WaitAsync(since, SearchUpdate.Tables, UpdateInterval, stoppingToken);
+                await feed.WaitAsync(since, _tables, UpdateInterval, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -111,14 +132,14 @@ public sealed class SearchIndexer(
         await _turn.WaitAsync(cancel);
         try
         {
-            var (rows, version) = (feed.Rows!, feed.Versions.Of(SearchUpdate.Tables));
+            var (rows, version) = (feed.Rows!, feed.Versions.Of(_tables));
             var index = _index ?? await OpenAsync(rows, cancel);
-            var (update, hasNews) = (new SearchUpdate(database, index, time, log), _read != (rows, version));
+            var (update, hasNews) = (UpdateOf(index), _read != (rows, version));
             await NoteCalmAsync(update, cancel);
             if (IsBusy() && hasNews && mayPause)
             {
                 _complete = false;
-                return false;
+                return index.Purge.Continue();
             }
             if (rows != _read.Rows)
                 await _cursor!.SeekAsync(onlyBack: true, cancel);
@@ -132,8 +153,16 @@ public sealed class SearchIndexer(
                     return false;
                 }
             }
-            (_read, _complete) = ((rows, version), true);
-            return await _repair!.ContinueAsync(rows, cancel);
+            _read = (rows, version);
+            _complete = !IsBuilding;
+            var isPurging = index.Purge.Continue();
+            if (_unreadBelow is { } unread)
+            {
+                NoteUnread(await SearchBacklog.ContinueAsync(index, update, unread.Value, cancel));
+                return true;
+            }
+            // A comparison ends with a purge.
+            return await _repair!.ContinueAsync(rows, cancel) || isPurging || index.Purge.Continue();
         }
         catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
         {
@@ -184,13 +213,35 @@ public sealed class SearchIndexer(
         );
         if (ring is null)
             throw new DatabaseUnavailableException("This database has no ring yet.");
-        _index = new(settings.Resolve(settings.Web.SearchFile), Ids.Of(ring));
-        _repair = new(_index, new(database, _index, time, log), rows, time);
-        // A mark from a clock that was ahead hides rows. Then its origin is indexed again.
-        var marks = Watermarks.Of(_index.IndexedUpTo().Origins.Where(mark => Uuid7.TimeOf(mark.Value) <= time.GetUtcNow()));
-        (_cursor, _read, _fault) = (feed.CursorAt(marks, SearchUpdate.Tables), default, null);
-        return _index;
+        var index = new SearchIndex(settings.Resolve(settings.Web.SearchFile), Ids.Of(ring));
+        try
+        {
+            await BeginAsync(index, rows, cancel);
+        }
+        catch
+        {
+            index.Dispose();
+            throw;
+        }
+        _index = index;
+        (_read, _fault) = (default, null);
+        return index;
     }
+
+    private async Task BeginAsync(SearchIndex index, RowsVersion rows, CancellationToken cancel)
+    {
+        _repair = new(index, UpdateOf(index), rows, time);
+        // A mark from a clock that was ahead hides rows. Then its origin is indexed again.
+        var marks = Watermarks.Of(index.IndexedUpTo().Origins.Where(mark => Uuid7.TimeOf(mark.Value) <= time.GetUtcNow()));
+        _cursor = feed.CursorAt(marks, _tables);
+        if (index.IsEmpty)
+            await SearchBacklog.BeginAsync(index, _cursor, cancel);
+        NoteUnread(index.UnreadBelow);
+    }
+
+    private SearchUpdate UpdateOf(SearchIndex index) => new(database, index, [.. parts], time, log);
+
+    private void NoteUnread(Guid? below) => _unreadBelow = below is { } id ? new(id) : null;
 
     private void Broken(Exception e)
     {

@@ -39,6 +39,9 @@ public sealed record SearchLanguage(
     /// <summary>The code of a text in which no language was recognized.</summary>
     public const string Unknown = "unknown";
 
+    /// <summary>The bits of all languages.</summary>
+    public const int Any = -1;
+
     /// <summary>The minimum number of common words that tell the language of a text.</summary>
     private const int MinCommonWords = 2;
 
@@ -173,22 +176,33 @@ public sealed record SearchLanguage(
         .GroupBy(w => w.Word, w => w.Place)
         .ToDictionary(word => word.Key, word => word.ToArray());
 
+    private static readonly Dictionary<string, int> ByCode = All.Index().ToDictionary(l => l.Item.Code, l => l.Index);
+
+    private static readonly Regex WithoutIng = new("^evening$|(?<!ing)$");
+
     /// <summary>The script tells the language, so the language of the text does not matter.</summary>
     public bool HasOwnScript => CommonWords.Length == 0;
+
+    /// <summary>Stands for it in a set of languages.</summary>
+    public int Bit => 1 << ByCode[Code];
 
     public bool Writes(char letter) => letter >= Script.First && letter <= Script.Last;
 
     /// <summary>
     /// The codes of the languages whose common words are most frequent in a text: usually one, and several if they cannot be told apart.
     /// </summary>
-    public static IReadOnlyList<string> Of(IEnumerable<SearchWord> words)
+    public static IReadOnlyList<string> Of(IEnumerable<SearchWord> words) =>
+        MaskOf(words) is not Any and var mask ? [.. All.Where(l => (mask & l.Bit) != 0).Select(l => l.Code)] : [Unknown];
+
+    /// <summary>The bits of the languages of <see cref="Of"/>; <see cref="Any"/> if none was recognized.</summary>
+    public static int MaskOf(IEnumerable<SearchWord> words)
     {
         var counts = new int[All.Count];
         foreach (var word in words)
         foreach (var place in ByCommonWord.GetValueOrDefault(word.Text, []))
             counts[place]++;
         var most = counts.Max();
-        return most < MinCommonWords ? [Unknown] : [.. All.Where((_, place) => counts[place] == most).Select(l => l.Code)];
+        return most < MinCommonWords ? Any : counts.Select((count, place) => count == most ? 1 << place : 0).Sum();
     }
 
     private static SnowballFilter Snowball<T>(TokenStream words)
@@ -196,7 +210,7 @@ public sealed record SearchLanguage(
 
     /// <summary>The careful stemmer keeps "running" and "meeting", because they are nouns too. So another one shortens them.</summary>
     private static SnowballFilter English(TokenStream words) =>
-        Snowball<EnglishStemmer>(new PatternKeywordMarkerFilter(new KStemFilter(words), new Regex("^evening$|(?<!ing)$")));
+        Snowball<EnglishStemmer>(new PatternKeywordMarkerFilter(new KStemFilter(words), WithoutIng));
 
     /// <summary>The stemmer expects accents: avião, aviões.</summary>
     private static PortugueseLightStemFilter Portuguese(TokenStream words) => new(Replace(words, "(oes|aes)$", "ao"));

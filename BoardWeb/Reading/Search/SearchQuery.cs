@@ -12,6 +12,12 @@ public sealed record SearchTerm(IReadOnlyList<string> Words, bool IsExact, bool 
     /// <summary>Other spellings that match too.</summary>
     public IReadOnlyList<SearchTerm> Alternatives { get; init; } = [];
 
+    /// <summary>As it was typed, without quotes.</summary>
+    public string Text { get; init; } = "";
+
+    /// <summary>The words that are among the <see cref="Alternatives"/> because it finds nothing itself.</summary>
+    public IReadOnlyList<string> Corrections { get; init; } = [];
+
     /// <summary>This term, which then also matches as the beginning of a word.</summary>
     public SearchTerm OrBegun() =>
         this with
@@ -28,10 +34,10 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
 {
     public static readonly SearchQuery Everything = new([], [], SearchFilters.None);
 
-    /// <summary>The maximum length in characters.</summary>
-    public const int MaxLength = 200;
+    /// <summary>The maximum length in characters: enough for an error message.</summary>
+    public const int MaxLength = 1000;
 
-    /// <summary>The maximum number of words and phrases. Further ones are ignored.</summary>
+    /// <summary>The maximum number of words and phrases. Further ones are ignored, except in a <see cref="Question"/>.</summary>
     public const int MaxTerms = 16;
 
     /// <summary>Phones write these instead of straight quotes.</summary>
@@ -39,6 +45,18 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
 
     /// <summary>What the user typed.</summary>
     public string Text { get; private init; } = "";
+
+    /// <summary>Results can lack wanted terms, unless these are in quotes.</summary>
+    public bool MatchesSome { get; init; }
+
+    /// <summary>Words that find nothing get <see cref="SearchTerm.Corrections"/>.</summary>
+    public bool MendsTypos { get; init; }
+
+    /// <summary>The text in which the excluded words are wanted.</summary>
+    public string TextWithoutDashes { get; private init; } = "";
+
+    /// <summary>All typed terms, also those beyond <see cref="MaxTerms"/>.</summary>
+    internal IReadOnlyList<(SearchTerm Term, bool IsUnwanted)> Typed { get; private init; } = [];
 
     /// <summary>Parses the input of a user.</summary>
     /// <param name="filters">Filters from other fields. Filters in the text replace them.</param>
@@ -52,7 +70,7 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
             return (null, null);
         if (text.Length > MaxLength)
             return (null, T["SearchTooLong", MaxLength]);
-        var (typed, wanted, unwanted) = (SearchFilters.None, new List<SearchTerm>(), new List<SearchTerm>());
+        var (typed, terms, dashes) = (SearchFilters.None, new List<(SearchTerm Term, bool IsUnwanted)>(), new HashSet<int>());
         foreach (var part in Parts(text, others ?? []))
         {
             if (part.Filter is { } name)
@@ -61,17 +79,25 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
                 if (fault is not null)
                     return (null, fault);
             }
-            else if (wanted.Count + unwanted.Count < MaxTerms && TermOf(part) is { } term)
+            else if (TermOf(part) is { } term)
             {
-                (part.IsUnwanted ? unwanted : wanted).Add(term);
+                terms.Add((term with { Text = part.Text }, part.IsUnwanted));
+                if (part.IsUnwanted)
+                    dashes.Add(part.Start);
             }
         }
+        var used = terms.Take(MaxTerms).ToLookup(each => each.IsUnwanted, each => each.Term);
+        var (wanted, unwanted) = (used[false].ToList(), used[true].ToList());
+        var withoutDashes = string.Concat(text.Where((_, at) => !dashes.Contains(at)));
         filters = filters.ReplacedBy(typed);
         // Posts cannot be found only by what they do not contain.
         return wanted.Count == 0 && (filters.IsEmpty || unwanted.Count > 0 && !filters.HasNames)
             ? (null, T["SearchNoWord"])
-            : (new(wanted, unwanted, filters) { Text = text }, null);
+            : (new(wanted, unwanted, filters) { Text = text, Typed = terms, TextWithoutDashes = withoutDashes }, null);
     }
+
+    /// <summary>True if the sign can have a meaning in a search.</summary>
+    internal static bool IsSyntax(char sign) => sign is '"' or '-' or '*' or ':' || CurlyQuotes.Contains(sign, StringComparison.Ordinal);
 
     private static SearchTerm? TermOf(Part part)
     {
@@ -96,7 +122,8 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
                 i++;
                 continue;
             }
-            var isUnwanted = text[i] == '-';
+            // Two dashes begin an option of a command.
+            var (start, isUnwanted) = (i, text.AsSpan(i) is ['-', not '-', ..]);
             if (isUnwanted)
                 i++;
             var filter = isUnwanted ? null : SearchFilters.NameAt(text, i, others);
@@ -108,11 +135,11 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
             var end = i;
             while (end < text.Length && text[end] != '"' && (isQuoted || !char.IsWhiteSpace(text[end])))
                 end++;
-            yield return new(text[i..end], filter, isQuoted, isUnwanted);
+            yield return new(text[i..end], filter, isQuoted, isUnwanted, start);
             i = isQuoted ? end + 1 : end;
         }
     }
 
     /// <param name="Filter">The name of a filter; null for a word or phrase.</param>
-    private readonly record struct Part(string Text, string? Filter, bool IsQuoted, bool IsUnwanted);
+    private readonly record struct Part(string Text, string? Filter, bool IsQuoted, bool IsUnwanted, int Start);
 }

@@ -15,7 +15,7 @@ internal sealed class SearchRepair(SearchIndex index, SearchUpdate update, RowsV
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
 
     /// <summary>The version at the last turn. An empty index is about to be built from the current one.</summary>
-    private RowsVersion? _seen = index.Before(long.MaxValue, 1).Count == 0 && !index.IndexedUpTo().Origins.Any() ? opened : null;
+    private RowsVersion? _seen = index.IsEmpty ? opened : null;
 
     private Pass? _pass;
     private bool _needsPass;
@@ -40,7 +40,7 @@ internal sealed class SearchRepair(SearchIndex index, SearchUpdate update, RowsV
         while (_pass is not null && time.GetElapsedTime(began) < Turn)
             await StepAsync(_pass, cancel);
         var hasMore = _needsPass || _pass is not null;
-        if (index.FinishPurge() && !hasMore && index.ComparedFor != rows.Name)
+        if (index.Purge.IsDone && !hasMore && index.ComparedFor != rows.Name)
             index.ComparedFor = rows.Name;
         return hasMore;
     }
@@ -49,22 +49,19 @@ internal sealed class SearchRepair(SearchIndex index, SearchUpdate update, RowsV
     {
         if (pass.Row is { } before)
         {
-            var sql = $"SELECT id FROM post WHERE id < @before ORDER BY id DESC LIMIT {AtOnce}";
-            var posts = await update.QueryAsync(sql, new { before = Ids.Bytes(before) }, cancel);
+            var posts = await update.BeforeAsync(before, cancel);
             await update.CompareAsync(posts, cancel);
             pass.Row = posts.Length == AtOnce ? posts[^1] : null;
         }
         else if (index.Before(pass.Entry, AtOnce) is { Count: > 0 } entries)
         {
-            var indexed = entries.ConvertAll(entry => entry.Id);
-            var gone = indexed.Except(await update.IdsAsync("SELECT id FROM post WHERE id IN @ids", indexed, cancel));
-            index.Write([.. gone.Select(id => new IndexedPost(id, IndexedPost.Gone, default, default, "", null))]);
-            pass.Entry = entries[^1].Number;
+            index.Remove(entries.Except(await update.IdsAsync("SELECT id FROM post WHERE id IN @ids", entries, cancel)));
+            pass.Entry = entries[^1];
         }
         else
         {
             // Also if nothing differed: a restart may have interrupted the pass that removed words.
-            index.Purge();
+            index.Purge.Request(IndexPart.All);
             _pass = null;
         }
     }
@@ -74,6 +71,6 @@ internal sealed class SearchRepair(SearchIndex index, SearchUpdate update, RowsV
     {
         public Guid? Row { get; set; } = ValidId.Last;
 
-        public long Entry { get; set; } = long.MaxValue;
+        public Guid Entry { get; set; } = Guid.AllBitsSet;
     }
 }

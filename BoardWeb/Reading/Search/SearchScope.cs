@@ -43,6 +43,15 @@ public sealed record SearchScope(
         && (Until is null || Uuid7.TimeOf(id) < Until)
         && Gate?.ShowsRow(id, author) != false;
 
+    /// <summary>The lowest id in its times, and the first id that is too high.</summary>
+    internal (Guid First, Guid End) IdsBefore(Guid? before)
+    {
+        var (end, cursor) = (Until is { } until ? LowestAt(until) : Guid.AllBitsSet, before ?? Guid.AllBitsSet);
+        return (From is { } from ? LowestAt(from) : Guid.Empty, end < cursor ? end : cursor);
+
+        static Guid LowestAt(DateTimeOffset time) => time > DateTimeOffset.UnixEpoch ? Uuid7.LowestAt(time) : Guid.Empty;
+    }
+
     /// <summary>Null unless the topic is shown and in the scope. The index can still have its earlier channel.</summary>
     internal TopicEntry? TopicOf(Guid id) =>
         Topics?.Contains(id) != false

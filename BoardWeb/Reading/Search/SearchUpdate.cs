@@ -2,6 +2,7 @@ using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
@@ -15,11 +16,9 @@ using Microsoft.Data.Sqlite;
 namespace Connect.BoardWeb.Reading.Search;
 
 /// <summary>Indexes the posts that new rows affect, in their current state. So the order in which rows arrive does not matter.</summary>
-internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, TimeProvider time, ILogger log)
+internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, ISearchedPart[] parts, TimeProvider time, ILogger log)
 {
     public const int PostsAtOnce = 500;
-
-    public static readonly Table[] Tables = [CoreTables.Post, CoreTables.PostRevision, CoreTables.Decision, CoreTables.ImportNote];
 
     /// <summary>What keeps a post from having the title of its topic.</summary>
     private const PostFacts WithoutTitle = PostFacts.Review | PostFacts.Removal;
@@ -32,8 +31,15 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
         "SELECT r.id FROM post p STRAIGHT_JOIN post r FORCE INDEX (by_request) "
         + "ON r.request_key = p.request_key AND r.id > p.id WHERE p.id IN @ids";
 
+    private static readonly string ImportedRemovals =
+        $"SELECT DISTINCT subject_id FROM decision WHERE property = '{Removal.Property}' AND node = {ImportedRow.Origin}";
+
     /// <summary>The number of posts that were compared because their topics were imported or changed.</summary>
     public int InTopics { get; private set; }
+
+    /// <summary>The tables whose rows change the index.</summary>
+    public static Table[] TablesWith(IEnumerable<ISearchedPart> parts) =>
+        [CoreTables.Post, CoreTables.PostRevision, CoreTables.Decision, CoreTables.ImportNote, .. parts.Select(part => part.Table)];
 
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
@@ -42,15 +48,20 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
             .Where(d => d.TextIn("property") is DecisionProperty.Review or DecisionProperty.Title or DecisionProperty.Channel)
             .Select(d => d.IdIn("subject_id"))
             .ToList();
-        var posts = rows[CoreTables.Post].Select(p => p.Id).Union(rows[CoreTables.PostRevision].Select(r => r.IdIn("post_id")));
+        var changed = rows[CoreTables.PostRevision].Concat(parts.SelectMany(part => rows[part.Table]));
+        var posts = rows[CoreTables.Post].Select(p => p.Id).Union(changed.Select(row => row.IdIn("post_id")));
         foreach (var some in posts.Union(decided).Union(await PostFamilies.RelativesAsync(database, changes, cancel)).Chunk(PostsAtOnce))
             await AddAsync(await ReadAsync(some, cancel), cancel);
         var topics = await IdsAsync("SELECT DISTINCT topic_id FROM post WHERE topic_id IN @ids", decided, cancel);
         foreach (var some in topics.Union(rows[CoreTables.ImportNote].Select(note => note.IdIn("topic_id"))).Chunk(PostsAtOnce))
             await CompareTopicsAsync(some, cancel);
+        var accounts = rows[CoreTables.Decision].Where(RemovedAccounts.DependOn).Select(d => d.IdIn("subject_id"));
+        // The feed does not have imported decisions.
+        var imported = rows[CoreTables.ImportNote].Any() ? await QueryAsync(ImportedRemovals, new { }, cancel) : [];
+        var theirs = accounts.Union(imported).SelectMany(index.PostsOf).ToList();
+        await CompareAsync(theirs.Select(post => post.Id), cancel);
         // A removal, and its end, can give a title to another post.
-        var accounts = rows[CoreTables.Decision].Where(RemovedAccounts.DependOn).Select(d => d.IdIn("subject_id")).Distinct();
-        foreach (var some in accounts.SelectMany(index.TopicsOf).Distinct().Chunk(PostsAtOnce))
+        foreach (var some in theirs.Select(post => post.Topic).Distinct().Chunk(PostsAtOnce))
         {
             var opening = await database.ReadAsync(c => FirstPost.Of(c, some, WithoutTitle), cancel);
             opening.UnionWith(some.SelectMany(index.StartOf).Where(post => post.IsFirst).Select(post => post.Id));
@@ -62,8 +73,12 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
     public async Task CompareAsync(IEnumerable<Guid> posts, CancellationToken cancel)
     {
         foreach (var some in posts.Chunk(PostsAtOnce))
-            AddValid(index.Write, index.Differing(await ReadAsync(some, cancel)));
+            Write(index.Differing(await ReadAsync(some, cancel)), erases: false);
     }
+
+    /// <summary>The next <see cref="PostsAtOnce"/> posts below an id, highest first.</summary>
+    public Task<Guid[]> BeforeAsync(Guid id, CancellationToken cancel) =>
+        QueryAsync($"SELECT id FROM post WHERE id < @id ORDER BY id DESC LIMIT {PostsAtOnce}", new { id = Ids.Bytes(id) }, cancel);
 
     /// <summary>True if the latest posts are too few for a flood, by the times in their ids.</summary>
     public Task<bool> IsCalmAsync(CancellationToken cancel)
@@ -114,42 +129,42 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
         // The others come first, because the index cannot name them afterwards.
         var repeats = await IdsAsync(Repeats, [.. posts.Where(post => post.HasTwin).Select(post => post.Id)], cancel);
         await CompareAsync([.. repeats.Union(index.OutdatedBy(posts))], cancel);
-        AddValid(index.Add, posts);
+        Write(posts, erases: true);
     }
 
     /// <summary>After an unexpected error, posts are added one by one, and the failing ones are left out.</summary>
-    private void AddValid(Action<List<IndexedPost>> add, List<IndexedPost> posts)
+    public void Write(List<IndexedPost> posts, bool erases)
     {
         try
         {
-            add(posts);
+            index.Write(posts, erases);
         }
         catch (Exception e) when (e is not (SqliteException or IOException or UnauthorizedAccessException))
         {
             if (posts.Count <= 1)
                 log.LogError(e, "Post {Post} cannot be indexed and is left out", posts.FirstOrDefault()?.Id);
             else
-                posts.ForEach(post => AddValid(add, [post]));
+                posts.ForEach(post => Write([post], erases));
         }
     }
 
-    private async Task<List<IndexedPost>> ReadAsync(Guid[] posts, CancellationToken cancel)
+    public async Task<List<IndexedPost>> ReadAsync(Guid[] posts, CancellationToken cancel)
     {
         if (posts.Length == PostsAtOnce)
             await Task.Delay(BatchPause, time, cancel);
         return posts.Length == 0 ? [] : await database.ReadAsync(c => Read(c, posts), cancel);
     }
 
-    private static List<IndexedPost> Read(DbConnection connection, Guid[] posts)
+    private List<IndexedPost> Read(DbConnection connection, Guid[] posts)
     {
-        // Duplicates from repeated requests and posts that are held for review are not indexed. Removed ones are, and searches
-        // leave them out, so a removal changes only titles. Few posts have revisions or duplicates, so only those need more.
+        // Duplicates from repeated requests and posts that are held for review are not indexed. Removed ones are, because
+        // moderators can list them. Few posts have revisions or duplicates, so only those need more.
         var approved = new PostSql(Viewer.Guest, PostFacts.Review | PostFacts.TopicReview);
         var published = approved with { Viewer = Viewer.Staff with { OnlyPublished = true } };
         var found = connection.QueryOnce<Row>(
             $"""
             SELECT p.id, p.node, p.topic_id AS topic, p.author_id AS author, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body,
-              {approved.Condition} AS approved, {published.Condition} AS published,
+              {approved.Condition} AS approved, {published.Condition} AS published, {Removal.Spares("p")} AS spared,
               EXISTS (SELECT 1 FROM post_revision r WHERE r.post_id = p.id) AS revised, twin.id AS twin
             FROM post p {approved.Joins} LEFT JOIN post twin FORCE INDEX (by_request)
               ON twin.request_key = p.request_key AND twin.id <> p.id AND {ValidId.Is("twin.id")}
@@ -161,6 +176,7 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
         var rows = found.OrderBy(row => Ids.OrNull(row.Twin)).DistinctBy(row => Ids.Of(row.Id)).ToList();
         var states = PostRevisions.Of(connection, [.. rows.Where(row => row.Revised).Select(row => Ids.Of(row.Id))]);
         var topics = TopicsOf(connection, rows.Select(row => Ids.Of(row.Topic)).Distinct());
+        var further = parts.SelectMany(part => part.Read(connection, posts)).ToLookup(each => each.Post, each => each.Words);
         return rows.ConvertAll(row =>
         {
             var id = Ids.Of(row.Id);
@@ -173,7 +189,7 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
                 Ids.Of(row.Topic),
                 Ids.Of(row.Author),
                 topic.First == id ? topic.Title : "",
-                shown ? state.Edit?.Body ?? row.Body : null,
+                shown ? string.Join('\n', further[id].Prepend(state.Edit?.Body ?? row.Body)) : null,
                 topic.Channel,
                 state.Erasure is not null
             )
@@ -181,6 +197,7 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
                 HasTwin = row.Twin is not null,
                 FollowsFirst = topic.First < id,
                 IsForModerators = shown && !row.Approved,
+                IsRemoved = !row.Spared,
             };
         });
     }
@@ -211,6 +228,7 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
         public string Body { get; init; } = "";
         public bool Approved { get; init; }
         public bool Published { get; init; }
+        public bool Spared { get; init; }
         public bool Revised { get; init; }
 
         /// <summary>Another post with the same request key.</summary>

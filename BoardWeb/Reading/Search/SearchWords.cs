@@ -144,7 +144,7 @@ public sealed class SearchWords
     }
 
     /// <summary>Thai, Lao, Burmese, Khmer, Kana and Han.</summary>
-    private static bool HasNoSpaces(Rune letter) =>
+    internal static bool HasNoSpaces(Rune letter) =>
         letter.Value
             is (>= 0x0E00 and <= 0x0EFF)
                 or (>= 0x1000 and <= 0x109F)

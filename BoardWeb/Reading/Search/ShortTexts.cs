@@ -35,11 +35,10 @@ public sealed class ShortTexts
     }
 
     /// <summary>The texts with any of the wanted terms, and none of the unwanted. Bit i of <c>Terms</c> is set for wanted term i.</summary>
-    /// <param name="keys">Only these; null for all.</param>
-    public IEnumerable<(Guid Id, int Terms, int Words)> WithAnyTerm(SearchQuery query, IEnumerable<string>? keys)
+    public IEnumerable<(Guid Id, int Terms, int Words)> WithAnyTerm(SearchQuery query)
     {
         var (wanted, unwanted) = (query.Wanted.Select(PatternsOf).ToArray(), query.Unwanted.Select(PatternsOf).ToArray());
-        foreach (var entry in keys?.Where(_entries.ContainsKey).Select(key => _entries[key]) ?? _entries.Values)
+        foreach (var entry in _entries.Values)
         {
             var terms = 0;
             for (var i = 0; i < wanted.Length; i++)
@@ -66,7 +65,7 @@ public sealed class ShortTexts
         string[] patterns =
         [
             .. term.Alternatives.Prepend(term).Select(t => $" {string.Join(' ', t.Words)}{(t.IsBeginning ? "" : " ")}"),
-            .. term.Forms?.Among(candidates!).SelectMany(found => found.Forms, (_, form) => $" {form} ").Distinct() ?? [],
+            .. term.Forms?.Among(candidates!).Select(found => $" {found.Form} ") ?? [],
         ];
         return SearchValues.Create(patterns, StringComparison.Ordinal);
     }

@@ -1,10 +1,8 @@
-using System.Collections.Frozen;
 using System.Security.Claims;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Languages;
 
 namespace Connect.BoardWeb.Reading.Search;
 
@@ -13,9 +11,10 @@ namespace Connect.BoardWeb.Reading.Search;
 /// <param name="Channel">Its title; empty for a private conversation. For a name, its kind.</param>
 public sealed record SuggestedTopic(string Url, string Title, string Channel);
 
-/// <summary>Suggests topics by their titles, from memory, and for a search also names.</summary>
+/// <summary>Suggests names and titles for a search, from memory, and similar topics for a new title.</summary>
 public sealed class TopicSuggestions(
     BoardSearch search,
+    RankedSearch ranked,
     NameSearch nameSearch,
     TopicTitles titles,
     TopicDirectory directory,
@@ -29,16 +28,6 @@ public sealed class TopicSuggestions(
 
     /// <summary>A similar topic needs this part of the best one's score.</summary>
     private const double MinShare = 0.5;
-
-    /// <summary>Many titles have these words, besides the <see cref="SearchLanguage.CommonWords"/>. They are folded.</summary>
-    private static readonly FrozenSet<string> Fillers = (
-        "by me no up us any all how why who when where which does did has had will would should could from about into there your our "
-        + "again against still also just only very too now then than yet here some its these those been were after before anyone please "
-        + "wieder gegen schon nur sehr jetzt dann als hier nach vor uber aus kein keine diese dieser dieses jemand bitte "
-        + "am an es um ob du was wer wo wann warum welche welcher welches kann gibt einen einem einer des zum zur vom beim oder mein meine"
-    )
-        .Split(' ')
-        .ToFrozenSet();
 
     /// <summary>The names, and then the titles, that match a search that is being typed. None if it is not valid yet.</summary>
     public async Task<List<SuggestedTopic>> ForSearchAsync(string typed, ClaimsPrincipal user, CancellationToken cancel)
@@ -61,50 +50,24 @@ public sealed class TopicSuggestions(
         return [.. named, .. await DescribeAsync(TopicTitles.WithAllTerms(found, query, scope).Take(MaxForSearch), query, user, cancel)];
     }
 
-    /// <summary>The topics whose titles share the most words with this one. A word counts more if few visible titles have it.</summary>
+    /// <summary>The best topics for the meaningful words of a new title. None while the index is not available.</summary>
     public async Task<List<SuggestedTopic>> SimilarToAsync(string title, ClaimsPrincipal user, CancellationToken cancel)
     {
-        var words = SearchWords.Of(title);
-        var languages = SearchLanguage.Of(words).Append(LanguageTag.LanguageOf(Language.Current)).ToList();
-        var terms = MeaningfulWords(words, languages).Distinct().Take(SearchQuery.MaxTerms);
-        var query = SearchQuery.Everything with { Wanted = [.. terms.Select(term => TermOf(term.Split(' ')))] };
-        var found = await FindAsync(query, SearchScope.Everything, user, cancel);
-        var weights = query.Wanted.Select((_, term) => 1 / Math.Log2(2 + found.Count(match => Has(match, term)))).ToList();
-        var needed = MinShare * found.Select(ScoreOf).DefaultIfEmpty().Max();
-        var best = found
-            .Where(match => ScoreOf(match) >= needed)
-            .OrderByDescending(ScoreOf)
-            .ThenBy(match => match.Words)
-            .ThenByDescending(match => match.Topic.Id);
-        return await DescribeAsync(best.Take(MaxSimilar).Select(match => match.Topic), query, user, cancel);
-
-        // In some other language, "plant" is a form of "plan".
-        SearchTerm TermOf(string[] parts) => new(parts, true, false) { Forms = parts is [var word] ? new(word, languages) : null };
-
-        double ScoreOf(TitleMatch match) => weights.Where((_, term) => Has(match, term)).Sum();
-
-        static bool Has(TitleMatch match, int term) => (match.Terms & 1 << term) != 0;
-    }
-
-    /// <summary>In scripts without spaces, each two letters that follow each other stand for a word.</summary>
-    private static IEnumerable<string> MeaningfulWords(IReadOnlyList<SearchWord> words, List<string> languages)
-    {
-        var common = SearchLanguage.All.Where(l => languages.Contains(l.Code)).SelectMany(l => l.CommonWords.Split(' ')).ToHashSet();
-        for (var i = 0; i < words.Count; i++)
-        {
-            var word = words[i].Text;
-            if (word.Length > 1 && !common.Contains(word) && !Fillers.Contains(word))
-                yield return word;
-            else if (word.Length == 1 && i + 1 < words.Count && words[i + 1].Start == words[i].End)
-                yield return $"{word} {words[i + 1].Text}";
-        }
+        // In a title, quotes, dashes, stars and colons mean nothing.
+        var words = string.Concat(title.Select(sign => SearchQuery.IsSyntax(sign) ? ' ' : sign));
+        if (SearchQuery.Parse(words).Query is not { } typed || Question.MeaningfulTerms(typed, splits: true) is not [_, ..] terms)
+            return [];
+        var query = typed with { Wanted = terms, MatchesSome = true };
+        var best = (await ranked.FindAsync(query, SearchScope.Everything, null, MaxSimilar, user, cancel)).Hits;
+        var similar = best.Where(hit => hit.Score >= MinShare * best[0].Score).Select(hit => directory.Known.ListedEntryOf(hit.Post.Topic));
+        return await DescribeAsync(similar.OfType<TopicEntry>(), query, user, cancel);
     }
 
     private async Task<List<TitleMatch>> FindAsync(SearchQuery query, SearchScope scope, Viewer viewer, CancellationToken cancel)
     {
         await directory.CurrentAsync(cancel);
         var gate = new SearchGate(directory, viewer with { OnlyPublished = true });
-        return await titles.FindAsync(query, scope with { Gate = gate }, among: null, cancel);
+        return await titles.FindAsync(query, scope with { Gate = gate }, cancel);
     }
 
     private async Task<List<SuggestedTopic>> DescribeAsync(

@@ -11,8 +11,8 @@ internal readonly record struct TitleMatch(TopicEntry Topic, int Terms, int Word
     public int Count => BitOperations.PopCount((uint)Terms);
 }
 
-/// <summary>The words of all listed titles in memory, from the first search on: about 300 bytes each. The index has them too, but it finds
-/// a word in titles only by reading all its places in posts. Thread-safe.</summary>
+/// <summary>The words of all listed titles in memory, from the first suggestion on: about 300 bytes each. The index has them too, but it
+/// finds a word in titles only by reading all its places in posts. Thread-safe.</summary>
 public sealed class TopicTitles(TopicDirectory directory) : IDisposable
 {
     /// <summary>No lock, because reading all titles takes long, and pages need the threads that would wait.</summary>
@@ -33,14 +33,13 @@ public sealed class TopicTitles(TopicDirectory directory) : IDisposable
             .Select(title => title.Topic);
 
     /// <summary>The titles with any wanted term, of the topics that the gate of the scope shows.</summary>
-    /// <param name="among">Only of these topics; null for all.</param>
-    internal async Task<List<TitleMatch>> FindAsync(SearchQuery query, SearchScope scope, HashSet<Guid>? among, CancellationToken cancel)
+    internal async Task<List<TitleMatch>> FindAsync(SearchQuery query, SearchScope scope, CancellationToken cancel)
     {
         await _turn.WaitAsync(cancel);
         try
         {
             var found = new List<TitleMatch>();
-            foreach (var (id, terms, words) in Current().WithAnyTerm(query, among?.Select(KeyOf)))
+            foreach (var (id, terms, words) in Current().WithAnyTerm(query))
                 if (scope.TopicOf(id) is { } topic)
                     found.Add(new(topic, terms, words));
             return found;

@@ -124,7 +124,7 @@ internal sealed partial record KeptBoard(string Folder, Engine Engine, BoardSize
         await board.FillAsync(cancel);
         WriteData(board, await board.AddPasswordsAsync(FirstMember + Members, cancel));
         var (index, file) = (new ReleaseIndex(build.Folder), Path.Combine(Folder, "search.db"));
-        if (index.CanBeWritten)
+        if (index.CanBeWritten && !Size.HasEnglishTexts)
         {
             await index.WriteAsync(board, file, cancel);
             await index.CopyAsync(board, file, ring, board.Node, cancel);

@@ -12,6 +12,9 @@ public sealed record BoardSize(int Posts, int PostsPerTopic, double BigShare)
     /// <summary>Posts have one paragraph instead of one to three, and some have <see cref="BoardRows.StaffWord"/>.</summary>
     public bool HasShortTexts { get; init; }
 
+    /// <summary>Posts have <see cref="EnglishWords"/>. Such a board is kept without its search index.</summary>
+    public bool HasEnglishTexts { get; init; }
+
     /// <summary>All topics but the first and the last few have the same number of posts.</summary>
     public bool HasEqualTopics { get; init; }
 
@@ -106,9 +109,9 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
     private static string Text(string table, int purpose) => $"(SELECT text FROM {table} WHERE i = CRC32(n * {purpose}999983) % {AtOnce})";
 
     /// <summary>Posts are made of two of these paragraphs, so that words meet in ever new pairs.</summary>
-    private static IEnumerable<string> Texts()
+    private IEnumerable<string> Texts()
     {
-        var (text, numbers) = (new GeneratedText(new(20120601)), Enumerable.Range(0, AtOnce));
+        var (text, numbers) = (new GeneratedText(new(20120601), size.HasEnglishTexts), Enumerable.Range(0, AtOnce));
         yield return "CREATE TEMPORARY TABLE numbers (i INT PRIMARY KEY)";
         yield return $"INSERT INTO numbers VALUES {string.Join(',', numbers.Select(i => $"({i})"))}";
         (string Table, Func<int, string> Of)[] tables =

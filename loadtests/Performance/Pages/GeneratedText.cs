@@ -3,11 +3,12 @@ using System.Text;
 namespace Connect.LoadTests.Performance.Pages;
 
 /// <summary>Markdown of invented words. It needs no escapes in SQL.</summary>
-public sealed class GeneratedText(Random random)
+/// <param name="isEnglish">It has <see cref="EnglishWords"/>.</param>
+public sealed class GeneratedText(Random random, bool isEnglish = false)
 {
     private const int Words = 6000;
 
-    private static readonly string[] All = Vocabulary();
+    private static readonly string[] All = Vocabulary(Words);
 
     /// <summary>The word with this rank of frequency, from 0 to 5,999.</summary>
     public static string WordAt(int rank) => All[rank];
@@ -27,13 +28,13 @@ public sealed class GeneratedText(Random random)
         };
 
     /// <summary>A few words make up most of the text, roughly as in Zipf's law.</summary>
-    private string Word() => All[(int)(Words * Math.Pow(random.NextDouble(), 4))];
+    private string Word() => isEnglish ? EnglishWords.Next(random) : All[(int)(Words * Math.Pow(random.NextDouble(), 4))];
 
-    private static string[] Vocabulary()
+    internal static string[] Vocabulary(int count)
     {
         var random = new Random(7);
         var words = new HashSet<string>();
-        while (words.Count < Words)
+        while (words.Count < count)
         {
             var word = new StringBuilder();
             for (var syllables = 1 + random.Next(4); syllables > 0; syllables--)

@@ -1,0 +1,148 @@
+using System.Text.Json.Nodes;
+using AngleSharp.Dom;
+using Connect.BoardWeb.Tests.Moderation;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Reading;
+
+/// <summary>A member looks for an old answer. Each test has a channel of its own.</summary>
+public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
+{
+    private TestAccount _mona = null!;
+    private string _channel = "";
+
+    public async ValueTask InitializeAsync() =>
+        (_mona, _channel) = (await TestAccount.NewAsync(stage, stage.A, "moderator"), await HiddenMatchTests.StaffChannelAsync(stage));
+
+    public ValueTask DisposeAsync()
+    {
+        _mona.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    [Fact]
+    public async Task A_question_finds_topics_with_some_of_its_words_and_names_the_others()
+    {
+        var best = await TopicAsync("Redirect HTTP to HTTPS", "My server has both.");
+        var other = await TopicAsync("A slow server", "It answers HTTPS slowly.");
+        await TopicAsync("How do I do it?", "Tell me how to.");
+        var items = await AskAsync("how do I redirect http to https");
+        Assert.Equal([best, other], TopicsIn(items));
+        Assert.Equal(["", "redirect http"], items.Select(item => string.Join(' ', item!["missing"]!.AsArray().GetValues<string>())));
+        var page = await PageAsync("how do I redirect http to https");
+        Assert.Equal("redirect, http", Assert.Single(page.QuerySelectorAll(".without s")).TextContent);
+        Assert.Equal([best], TopicsIn(await AskAsync("\"redirect http\" slow server")));
+        Assert.Equal([other], TopicsIn(await AskAsync("https -redirecting")));
+        // Without the parameter, one post needs all words.
+        Assert.Equal([best], TopicsIn(await AskAsync("redirect https", "order=best")));
+        Assert.Empty(await AskAsync("how do I redirect http to https", "match=all"));
+    }
+
+    [Fact]
+    public async Task Words_in_two_posts_find_their_topic_with_both_passages_and_its_accepted_answer()
+    {
+        var topic = await TopicAsync("A winch", "The drum jams in frost");
+        await _mona.ReplyAsync(topic, "Paraffin on the pawl mended mine");
+        var open = await TopicAsync("Frost on the windows", "Every morning");
+        var answer = await _mona.ReplyAsync(topic, "Buy a new one");
+        await _mona.CallAsync($"PUT topics/{topic}/answer", new { post = answer });
+        var found = (await AskAsync("frost paraffin")).Single(item => (Guid)item!["topic"]! == topic)!;
+        Assert.Equal(answer, (Guid)found["answer"]!["post"]!["id"]!);
+        Assert.Empty(await AskAsync("frost paraffin", "order=best"));
+
+        var result = (await PageAsync("frost paraffin")).QuerySelector(".hits li:has(.solved)")!;
+        Assert.Equal(["Paraffin", "frost"], result.QuerySelectorAll("p mark").Select(m => m.TextContent).Order(StringComparer.Ordinal));
+        Assert.Contains("Buy a new one", result.QuerySelector(".accepted")!.TextContent, StringComparison.Ordinal);
+        Assert.Equal("Staff", result.QuerySelector(".channel")!.TextContent);
+        Assert.Contains("2 replies", result.TextContent, StringComparison.Ordinal);
+        var solved = await _mona.Browser.FollowAsync("#search-solved");
+        Assert.Equal("A winch", Assert.Single(solved.QuerySelectorAll(".hits h2")).TextContent);
+        Assert.Equal("frost paraffin", (await _mona.Browser.FollowAsync("#ask")).QuerySelector("#title")!.GetAttribute("value"));
+
+        Assert.Equal([topic], TopicsIn(await AskAsync("frost is:solved")));
+        Assert.Equal([open], TopicsIn(await AskAsync("frost in:title")));
+        Assert.Equal([open], TopicsIn(await AskAsync("frost in:title", "order=newest")));
+        Assert.Equal([open], TopicsIn(await AskAsync("frost -paraffin")));
+        Assert.Equal([topic, open], TopicsIn(await AskAsync("")));
+    }
+
+    [Theory]
+    [InlineData("certifcate", "certificate")]
+    [InlineData("certifficate", "certificate")]
+    [InlineData("certifciate", "certificate")]
+    [InlineData("kertificate", "certificate")]
+    [InlineData("Gänsblümchen", "gänseblümchen")]
+    [InlineData("сертфикат", "сертификат")]
+    public async Task A_word_that_finds_nothing_gets_its_neighbour_and_the_page_says_so(string typed, string added)
+    {
+        var topic = await TopicAsync("The certificate ran out", "Gänseblümchen, сертификат");
+        Assert.Equal([topic], TopicsIn(await AskAsync(typed)));
+        Assert.Equal([topic], TopicsIn(await AskAsync(typed, "match=some&order=newest")));
+        Assert.Empty(await AskAsync($"\"{typed}\""));
+        Assert.Empty(await AskAsync(typed, "order=best"));
+        Assert.Equal(added, (await PageAsync(typed)).QuerySelector("#typos b")!.TextContent);
+        Assert.Empty((await _mona.Browser.FollowAsync("#typos a")).QuerySelectorAll(".hits li, #typos"));
+    }
+
+    [Fact]
+    public async Task Two_dashes_exclude_nothing_and_the_page_offers_a_word_whose_dash_hides_all_results()
+    {
+        var topic = await TopicAsync("Containers", "`docker run --privileged fails`, and so does `docker run -detach`");
+        Assert.Equal([topic], TopicsIn(await AskAsync("docker run --privileged fails")));
+        Assert.Equal([topic], TopicsIn(await AskAsync("docker run --privileged fails", "order=newest")));
+        Assert.Null((await PageAsync("dockyard999 -absent999")).QuerySelector("#dashes"));
+        Assert.Empty((await PageAsync("docker run -detach")).QuerySelectorAll(".hits li"));
+        Assert.Single((await _mona.Browser.FollowAsync("#dashes a")).QuerySelectorAll(".hits li"));
+    }
+
+    [Fact]
+    public async Task Pieces_of_identifiers_and_long_error_messages_are_found()
+    {
+        var frames = string.Concat(Enumerable.Range(0, 8).Select(i => $" at org.ferry.Timetable{i}.load(Timetable{i}.java:{i}7)"));
+        var message = $"java.lang.NullPointerException: Cannot invoke \"String.length()\" because the return value is null{frames}";
+        var (topic, pieces) = (await TopicAsync("It crashes", message), await TopicAsync("An HTTPServer", "It has a NullPointerException"));
+        Assert.True(message.Length > 300);
+        Assert.Equal([topic], TopicsIn(await AskAsync(message.Replace("ferry", "bus", StringComparison.Ordinal))));
+        Assert.Equal([topic], TopicsIn(await AskAsync(message, "order=newest")));
+        var found = await AskAsync("null pointers", "order=newest");
+        Assert.Equal([pieces, topic], TopicsIn(found));
+        Assert.Equal("It has a <mark>Null</mark><mark>Pointer</mark>Exception", (string?)found[0]!["excerpt"]);
+        Assert.Equal([pieces], TopicsIn(await AskAsync("http server in:title")));
+        Assert.Empty(await AskAsync("\"null pointer\""));
+    }
+
+    [Fact]
+    public async Task An_event_is_found_by_its_current_place()
+    {
+        var startsAt = $"{DateTime.UtcNow.AddDays(9):yyyy-MM-dd}T09:00:00Z";
+        var made = new
+        {
+            title = "Launch",
+            body = "All hands",
+            @event = new { startsAt, place = "Boat shed" },
+        };
+        var post = (await _mona.CallAsync($"POST channels/{_channel}/topics", made))["postId"];
+        var excerpt = (string?)Assert.Single(await AskAsync("boat shed"))!["excerpt"];
+        Assert.Contains("<mark>Boat</mark> <mark>shed</mark>", excerpt, StringComparison.Ordinal);
+        await _mona.CallAsync($"PUT posts/{post}/event", new { startsAt, place = "Crane" });
+        Assert.Empty(await AskAsync("boat shed", "order=newest"));
+        Assert.Single(await AskAsync("crane"));
+        await _mona.CallAsync($"DELETE posts/{post}/event");
+        Assert.Empty(await AskAsync("crane", "order=newest"));
+    }
+
+    private static IEnumerable<Guid> TopicsIn(JsonArray items) => items.Select(item => (Guid)item!["topic"]!);
+
+    private async Task<Guid> TopicAsync(string title, string body) =>
+        (Guid)(await _mona.CallAsync($"POST channels/{_channel}/topics", new { title, body }))["id"]!;
+
+    private async Task<JsonArray> AskAsync(string typed, string how = "match=some")
+    {
+        await stage.A.IndexAsync();
+        return (await _mona.CallAsync($"GET search?channel={_channel}&{how}&q={Uri.EscapeDataString(typed)}"))["items"]!.AsArray();
+    }
+
+    private async Task<IDocument> PageAsync(string typed) =>
+        await _mona.Browser.GoAsync($"/search?channel={_channel}&q={Uri.EscapeDataString(typed)}");
+}

@@ -1,0 +1,15 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Reading.Search;
+
+namespace Connect.BoardWeb.Features.Answers;
+
+/// <summary><c>is:solved</c> in searches.</summary>
+internal sealed class SolvedFilter(AnswerReader answers) : ISearchFilter
+{
+    public string Name => SearchFilters.Solved.Name;
+
+    public string Hint => T["Answers.SearchHint"];
+
+    public async Task<IEnumerable<Guid>> TopicsAsync(string value, ClaimsPrincipal user, CancellationToken cancel) =>
+        value.Equals(SearchFilters.Solved.Value, StringComparison.OrdinalIgnoreCase) ? await answers.AllShownAsync(cancel) : [];
+}

@@ -1,0 +1,41 @@
+namespace Connect.BoardWeb.Reading.Search;
+
+/// <summary>Finds the pieces of words like <c>NullPointerException</c> and <c>HTTPServer</c>.</summary>
+internal static class Identifiers
+{
+    /// <summary>Longer words are usually keys or encoded files, and so are those with shorter pieces.</summary>
+    private const int MaxLength = 80,
+        MinPiece = 2;
+
+    /// <param name="words">Those of the text.</param>
+    public static List<SearchWord> PiecesOf(string text, IReadOnlyList<SearchWord> words)
+    {
+        var pieces = new List<SearchWord>();
+        for (var i = 0; i < words.Count; i++)
+        {
+            var (_, start, end) = words[i];
+            var from = start;
+            for (var at = start + 1; at < end && end - start <= MaxLength; at++)
+            {
+                if (!BeginsPiece(text, at, end))
+                    continue;
+                Add(from, at);
+                from = at;
+            }
+            if (from > start)
+                Add(from, end);
+        }
+        return pieces;
+
+        void Add(int start, int end)
+        {
+            if (end - start >= MinPiece && SearchWords.Of(text[start..end]) is [var piece])
+                pieces.Add(new(piece.Text, start, end));
+        }
+    }
+
+    /// <summary>After capitals, two small letters must follow, because "URLs" has no pieces.</summary>
+    private static bool BeginsPiece(string text, int at, int end) =>
+        char.IsUpper(text[at])
+        && (char.IsLower(text[at - 1]) || (at + 2 < end && char.IsLower(text[at + 1]) && char.IsLower(text[at + 2])));
+}

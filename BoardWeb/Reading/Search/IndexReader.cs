@@ -1,0 +1,149 @@
+using Connect.Node.Database;
+using Microsoft.Data.Sqlite;
+using SQLitePCL;
+
+namespace Connect.BoardWeb.Reading.Search;
+
+/// <summary>What the index knows of a post besides its words.</summary>
+/// <param name="Row">Its <see cref="IndexRow"/>.</param>
+/// <param name="Languages">Of <see cref="SearchLanguage.MaskOf"/>.</param>
+internal readonly record struct IndexEntry(long Row, Guid Id, Guid Topic, Guid Author, int Languages)
+{
+    /// <summary>It has the title of its topic.</summary>
+    public bool IsFirst => IndexRow.KindOf(Row) == RowKind.First;
+
+    public bool IsForModerators => IndexRow.KindOf(Row) == RowKind.ForModerators;
+}
+
+/// <summary>One connection to the <see cref="SearchIndex"/>. All sequences are lazy. Not thread-safe.</summary>
+internal sealed class IndexReader : IDisposable
+{
+    private const string Entries = "SELECT place, id, author, languages FROM entry WHERE place BETWEEN ?1 AND ?2 ORDER BY place";
+
+    private static readonly (long, long) AllRows = (0, long.MaxValue);
+
+    private readonly SqliteConnection _connection;
+    private readonly Func<sqlite3_stmt, IndexEntry> _entryIn;
+
+    /// <param name="slots">Those of the writer; null for the writer itself.</param>
+    /// <exception cref="SqliteException">The file cannot be opened.</exception>
+    public IndexReader(string file, TopicSlots? slots)
+    {
+        // Without the library's pool, which would keep a deleted file open.
+        _connection = new(new SqliteConnectionStringBuilder { DataSource = file, Pooling = false }.ToString());
+        _connection.Open();
+        Statements = new(_connection);
+        Slots = slots ?? new(Statements);
+        _entryIn = row =>
+        {
+            var place = raw.sqlite3_column_int64(row, 0);
+            var (id, author) = (SqliteStatements.IdIn(row, 1), SqliteStatements.IdIn(row, 2));
+            return new(place, id, Slots.TopicOf(place), author, raw.sqlite3_column_int(row, 3));
+        };
+        WaitForLocks(true);
+    }
+
+    public SqliteStatements Statements { get; }
+
+    public TopicSlots Slots { get; }
+
+    /// <summary>Whether a statement waits up to two seconds if the file is locked, or fails at once.</summary>
+    public void WaitForLocks(bool waits) => _ = raw.sqlite3_busy_timeout(_connection.Handle, waits ? 2000 : 0);
+
+    /// <summary>Ends the running statements. Any thread may call it.</summary>
+    public void Interrupt() => raw.sqlite3_interrupt(_connection.Handle);
+
+    /// <summary>The rows of a part that match an expression of FTS5.</summary>
+    public IEnumerable<long> Rows(IndexPart part, string match, (long First, long Last) range, bool newestFirst) =>
+        Statements.Rows(newestFirst ? part.Newest : part.Oldest, NumberIn, match, range.First, range.Last);
+
+    /// <summary>The post of a row, also for that of its title.</summary>
+    public IndexEntry EntryOf(long row) => Statements.First(Entries, _entryIn, IndexRow.PostOf(row), IndexRow.PostOf(row));
+
+    /// <summary>All posts, in the order of their rows.</summary>
+    public IEnumerable<IndexEntry> EntriesIn((long First, long Last) range, bool newestFirst) =>
+        Statements.Rows(newestFirst ? $"{Entries} DESC" : Entries, _entryIn, range.First, range.Last);
+
+    /// <summary>The posts of a period, oldest first, without those for moderators.</summary>
+    public IEnumerable<IndexEntry> Between(DateTimeOffset from, DateTimeOffset until)
+    {
+        var (first, end) = (Uuid7.LowestAt(from), Uuid7.LowestAt(until));
+        return ById(EntriesIn(IndexRow.Between(first, end), newestFirst: false), newestFirst: false)
+            .Where(post => post.Id >= first && post.Id < end && !post.IsForModerators);
+    }
+
+    /// <summary>The matching posts of a part, oldest first.</summary>
+    public IEnumerable<IndexEntry> Oldest(IndexPart part, string match) =>
+        ById(Rows(part, match, AllRows, newestFirst: false).Where(IsPost).Select(EntryOf), newestFirst: false);
+
+    /// <summary>The rows of all matching posts, newest first.</summary>
+    public IEnumerable<long> Newest(string match) =>
+        Merged([.. IndexPart.All.Select(part => Rows(part, match, AllRows, newestFirst: true))], newestFirst: true)
+            .Select(found => found.Row)
+            .Where(IsPost);
+
+    /// <summary>The posts of some accounts, newest first, without those for moderators.</summary>
+    public IEnumerable<IndexEntry> WrittenBy(IEnumerable<Guid> authors) =>
+        ById(Newest(IndexExpression.Is("author", authors)).Select(EntryOf), newestFirst: true).Where(post => !post.IsForModerators);
+
+    /// <summary>Gives posts in the order of their rows their exact order, which is equal on all nodes.</summary>
+    public static IEnumerable<IndexEntry> ById(IEnumerable<IndexEntry> posts, bool newestFirst)
+    {
+        var tick = new List<IndexEntry>();
+        foreach (var post in posts)
+        {
+            if (tick.Count > 0 && IndexRow.TickOf(tick[0].Row) != IndexRow.TickOf(post.Row))
+            {
+                foreach (var each in Sorted())
+                    yield return each;
+                tick.Clear();
+            }
+            tick.Add(post);
+        }
+        foreach (var each in Sorted())
+            yield return each;
+
+        List<IndexEntry> Sorted()
+        {
+            tick.Sort(static (a, b) => a.Id.CompareTo(b.Id));
+            if (newestFirst)
+                tick.Reverse();
+            return tick;
+        }
+    }
+
+    /// <summary>The rows of several sorted sequences in one, each with the place of its sequence.</summary>
+    public static IEnumerable<(long Row, int Source)> Merged(List<IEnumerable<long>> sources, bool newestFirst)
+    {
+        var (cursors, sign) = (sources.ConvertAll(source => source.GetEnumerator()), newestFirst ? -1 : 1);
+        try
+        {
+            var next = new PriorityQueue<int, long>();
+            for (var i = 0; i < cursors.Count; i++)
+                if (cursors[i].MoveNext())
+                    next.Enqueue(i, sign * cursors[i].Current);
+            while (next.TryPeek(out var source, out var place))
+            {
+                yield return (sign * place, source);
+                if (cursors[source].MoveNext())
+                    next.DequeueEnqueue(source, sign * cursors[source].Current);
+                else
+                    next.Dequeue();
+            }
+        }
+        finally
+        {
+            cursors.ForEach(cursor => cursor.Dispose());
+        }
+    }
+
+    public void Dispose()
+    {
+        Statements.Dispose();
+        _connection.Dispose();
+    }
+
+    private static long NumberIn(sqlite3_stmt row) => raw.sqlite3_column_int64(row, 0);
+
+    private static bool IsPost(long row) => IndexRow.KindOf(row) != RowKind.Title;
+}

@@ -1,0 +1,76 @@
+using System.Text;
+using Connect.BoardWeb.Languages;
+
+namespace Connect.BoardWeb.Reading.Search;
+
+/// <summary>Reads a search as people type a question or paste an error message: only its meaningful words count.</summary>
+public static class Question
+{
+    /// <summary>The maximum number of wanted terms, and of unwanted ones. A ranking has one bit for each wanted one.</summary>
+    private const int MaxTerms = 30;
+
+    /// <summary>In scripts without spaces, more letters than these are taken for several words.</summary>
+    private const int MaxJoinedLetters = 4;
+
+    /// <summary>A term like <c>java.lang.String</c> is split if it has a word of this length. Numbers like 1.5.2 stay together.</summary>
+    private const int MinSeparateWord = 3;
+
+    /// <summary>The query without its common words, unless it has no others.</summary>
+    /// <param name="matchesSome">Results can lack words. Otherwise a post needs all of them.</param>
+    public static SearchQuery Of(SearchQuery query, bool matchesSome, bool mendsTypos) =>
+        query with
+        {
+            Wanted = MeaningfulTerms(query, matchesSome) is [_, ..] terms ? terms : query.Wanted,
+            Unwanted = [.. query.Typed.Where(each => each.IsUnwanted).Select(each => each.Term).Take(MaxTerms)],
+            MatchesSome = matchesSome,
+            MendsTypos = mendsTypos,
+        };
+
+    /// <summary>In the typed order. If there are too many, phrases in quotes stay.</summary>
+    internal static List<SearchTerm> MeaningfulTerms(SearchQuery query, bool splits)
+    {
+        var typed = query.Typed.Where(each => !each.IsUnwanted).Select(each => each.Term).ToList();
+        var common = new CommonWords([.. typed.SelectMany(term => term.Words)], LanguageTag.LanguageOf(Language.Current));
+        var terms = typed
+            .SelectMany(term => splits ? Split(term) : [term])
+            .Where(term => term.IsExact || term.IsBeginning || !term.Words.All(common.Contains))
+            .DistinctBy(term => (string.Join(' ', term.Words), term.IsExact, term.IsBeginning))
+            .Select(term => term.Forms is null ? term : term with { Forms = new(term.Words[0], common.Languages) });
+        return [.. terms.Index().OrderByDescending(term => term.Item.IsExact).Take(MaxTerms).OrderBy(t => t.Index).Select(t => t.Item)];
+    }
+
+    private static IEnumerable<SearchTerm> Split(SearchTerm term)
+    {
+        var words = SearchWords.Of(term.Text);
+        var splits = words.Count(IsLetter) > MaxJoinedLetters || words.Any(IsSeparate);
+        if (term.IsExact || term.IsBeginning || words.Count == 1 || !splits)
+            return [term];
+        var pieces = new List<SearchTerm>();
+        for (var i = 0; i < words.Count; i++)
+        {
+            // Each two letters that follow each other stand for a word.
+            if (AreJoined(i))
+                Add(words[i], words[i + 1]);
+            else if (IsLetter(words[i]) ? !AreJoined(i - 1) : words[i].Text.Length > 1)
+                Add(words[i]);
+        }
+        return pieces;
+
+        bool AreJoined(int i) =>
+            i >= 0 && i + 1 < words.Count && IsLetter(words[i]) && IsLetter(words[i + 1]) && words[i].End == words[i + 1].Start;
+
+        void Add(params SearchWord[] own) =>
+            pieces.Add(
+                new([.. own.Select(word => word.Text)], false, false)
+                {
+                    Text = term.Text[own[0].Start..own[^1].End],
+                    Alternatives = term.Alternatives,
+                }
+            );
+    }
+
+    private static bool IsLetter(SearchWord word) => SearchWords.HasNoSpaces(Rune.GetRuneAt(word.Text, 0));
+
+    private static bool IsSeparate(SearchWord word) =>
+        word.Text.Length >= MinSeparateWord && !IsLetter(word) && SearchVocabulary.Lists(word.Text);
+}

@@ -1,0 +1,187 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+
+namespace Connect.BoardWeb.Reading.Search;
+
+/// <summary>A topic in the order of a search.</summary>
+/// <param name="Missing">Bit i is set if it lacks wanted term i.</param>
+/// <param name="Posts">The number of its matching posts.</param>
+/// <param name="Best">The post with most of the words.</param>
+/// <param name="Further">The post that adds most of the other words; null if none adds any.</param>
+internal sealed record RankedTopic(Guid Id, int Score, uint Missing, int Posts, IndexEntry Best, IndexEntry? Further);
+
+/// <summary>Reads all matches of one search that its scope admits, and orders their topics by <see cref="TopicScore"/>. Other rows change
+/// nothing, so the statistics of FTS5 are not used.</summary>
+/// <param name="gone">The rows of posts that were deleted or hidden a moment ago.</param>
+internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchScope scope, HashSet<long> gone)
+{
+    private const int None = -1;
+
+    /// <summary>Scores are whole numbers, so that a cursor has them exactly.</summary>
+    private const double Scale = 1e6;
+
+    private readonly BlockList<Match> _matches = new();
+    private readonly BlockList<Topic> _topics = new();
+    private readonly double[] _weights = new double[query.Wanted.Count];
+    private readonly uint _wanted = (1u << query.Wanted.Count) - 1,
+        _unwanted = 1u << query.Wanted.Count;
+
+    /// <summary>The bits of the phrases in quotes.</summary>
+    private readonly uint _required = (uint)query.Wanted.Select((term, i) => term.IsExact ? 1 << i : 0).Sum();
+
+    /// <summary>The best topics. Of equal ones, the newer comes first.</summary>
+    /// <param name="after">Only those after this cursor; null for the first page.</param>
+    /// <param name="allTopics">The number of topics that the reader can see.</param>
+    public List<RankedTopic> Best(RankCursor? after, int allTopics, int limit, CancellationToken cancel)
+    {
+        List<List<TermVariant>> terms =
+        [
+            .. query.Wanted.Select(term => IndexExpression.VariantsOf(term, index)),
+            IndexExpression.UnwantedOf(query, index),
+        ];
+        var matches = new TermMatches(index, terms, scope, after?.Newest);
+        foreach (var part in IndexPart.All)
+            Collect(matches.In(part, cancel));
+        Weigh(allTopics);
+        var best = new PriorityQueue<int, (int Score, Guid Id)>();
+        for (var i = 0; i < _topics.Count; i++)
+        {
+            if (!IsFound(_topics[i]))
+                continue;
+            var place = (Score: ScoreOf(_topics[i]), _topics[i].Id);
+            if (after is not null && place.CompareTo((after.Score, after.Last)) >= 0)
+                continue;
+            if (best.Count < limit)
+                best.Enqueue(i, place);
+            else
+                best.EnqueueDequeue(i, place);
+        }
+        var ordered = best.UnorderedItems.OrderByDescending(each => each.Priority);
+        return [.. ordered.Select(each => Describe(each.Element, each.Priority.Score))];
+    }
+
+    /// <summary>The id of the newest match of <see cref="Best"/>. There must be one.</summary>
+    public Guid Newest()
+    {
+        var all = Enumerable.Range(0, _matches.Count).Select(i => _matches[i].Row);
+        var tick = all.Max(IndexRow.TickOf);
+        return all.Where(row => IndexRow.TickOf(row) == tick).Max(row => index.EntryOf(row).Id);
+    }
+
+    private void Collect(IEnumerable<(long Row, uint Terms)> rows)
+    {
+        var places = new Dictionary<int, int>();
+        foreach (var (row, found) in rows)
+        {
+            ref var place = ref CollectionsMarshal.GetValueRefOrAddDefault(places, index.Slots.KeyOf(row), out var isKnown);
+            if (!isKnown)
+                place = scope.TopicOf(index.Slots.TopicOf(row)) is { } shown
+                    ? _topics.Add(new(shown.Id, shown.Title.Length, shown.Repeats is not null) { LastMatch = None })
+                    : None;
+            if (place == None)
+                continue;
+            ref var topic = ref _topics[place];
+            var (post, isTitle) = (IndexRow.PostOf(row), IndexRow.KindOf(row) == RowKind.Title);
+            // The index learns of a removal a moment later. Once that shows, all its posts are left out at once.
+            if ((gone.Count > 0 || topic.IsDuplicate) && (gone.Contains(post) || !scope.Admits(index.EntryOf(row))))
+                continue;
+            var terms = scope.InTitles && !isTitle ? found & _unwanted : found;
+            topic.Terms |= terms;
+            topic.InTitle |= isTitle ? terms : 0;
+            if (isTitle && topic.LastMatch != None && _matches[topic.LastMatch].Row == post)
+                continue;
+            if (terms != 0)
+                topic.LastMatch = _matches.Add(new(post, isTitle ? 0 : terms, topic.LastMatch));
+        }
+    }
+
+    private void Weigh(int allTopics)
+    {
+        var matching = new int[_weights.Length];
+        for (var i = 0; i < _topics.Count; i++)
+        for (var terms = _topics[i].Terms & _wanted; terms != 0; terms &= terms - 1)
+            matching[BitOperations.TrailingZeroCount(terms)]++;
+        for (var term = 0; term < _weights.Length; term++)
+            _weights[term] = TopicScore.WeightOf(matching[term], allTopics);
+    }
+
+    private bool IsFound(Topic topic) =>
+        query.MatchesSome
+            ? (topic.Terms & _wanted) != 0 && (topic.Terms & (_required | _unwanted)) == _required
+            : (topic.Terms & _wanted) == _wanted && PostsOf(topic).Any();
+
+    private int ScoreOf(Topic topic)
+    {
+        Span<int> replies = stackalloc int[_weights.Length];
+        var inFirstPost = 0u;
+        for (var i = topic.LastMatch; i != None; i = _matches[i].Previous)
+        {
+            var (row, terms, _) = _matches[i];
+            if (IndexRow.KindOf(row) == RowKind.First)
+                inFirstPost |= terms;
+            else
+                for (terms &= _wanted; terms != 0; terms &= terms - 1)
+                    replies[BitOperations.TrailingZeroCount(terms)]++;
+        }
+        var score = 0.0;
+        for (var terms = topic.Terms & _wanted; terms != 0; terms &= terms - 1)
+        {
+            var term = BitOperations.TrailingZeroCount(terms);
+            var title = (topic.InTitle & (1u << term)) != 0 ? topic.TitleLength : (int?)null;
+            score += _weights[term] * TopicScore.ShareOf(title, (inFirstPost & (1u << term)) != 0, replies[term]);
+        }
+        return (int)Math.Round(score * Scale);
+    }
+
+    /// <summary>The posts that the search finds in a topic. The first one has the terms of the title too.</summary>
+    private IEnumerable<(long Row, uint Terms)> PostsOf(Topic topic)
+    {
+        for (var i = topic.LastMatch; i != None; i = _matches[i].Previous)
+        {
+            var (row, terms, _) = _matches[i];
+            terms |= IndexRow.KindOf(row) == RowKind.First ? topic.InTitle : 0;
+            if (query.MatchesSome || terms == _wanted)
+                yield return (row, terms);
+        }
+    }
+
+    private RankedTopic Describe(int place, int score)
+    {
+        var topic = _topics[place];
+        var posts = PostsOf(topic).ToList();
+        var best = WithMost(posts, _wanted);
+        var rest = topic.Terms & _wanted & ~topic.InTitle & ~posts.Find(post => post.Row == best.Row).Terms;
+        return new(topic.Id, score, _wanted & ~topic.Terms, posts.Count, best, rest == 0 ? null : WithMost(posts, rest));
+    }
+
+    /// <summary>The post in which these terms have most weight. Of equal ones, the first post wins, and then the newest.</summary>
+    private IndexEntry WithMost(List<(long Row, uint Terms)> posts, uint terms)
+    {
+        var most = posts.Max(PlaceOf);
+        return posts.Where(post => PlaceOf(post) == most).Select(post => index.EntryOf(post.Row)).MaxBy(post => post.Id);
+
+        (double, bool, long) PlaceOf((long Row, uint Terms) post) =>
+            (WeightOf(post.Terms & terms), IndexRow.KindOf(post.Row) == RowKind.First, IndexRow.TickOf(post.Row));
+    }
+
+    private double WeightOf(uint terms)
+    {
+        var weight = 0.0;
+        for (; terms != 0; terms &= terms - 1)
+            weight += _weights[BitOperations.TrailingZeroCount(terms)];
+        return weight;
+    }
+
+    /// <param name="Terms">Those in the text of the post.</param>
+    /// <param name="Previous">The place of the match before it in its topic.</param>
+    private readonly record struct Match(long Row, uint Terms, int Previous);
+
+    private record struct Topic(Guid Id, int TitleLength, bool IsDuplicate)
+    {
+        public uint Terms { get; set; }
+
+        public uint InTitle { get; set; }
+
+        public int LastMatch { get; set; }
+    }
+}

@@ -1,0 +1,63 @@
+namespace Connect.BoardWeb.Reading.Search;
+
+/// <summary>Gives each word of a search that finds nothing its nearest neighbours. Both steps count only what the reader can see.</summary>
+internal sealed class Typos(IndexReader index, SearchScope scope, CancellationToken cancel)
+{
+    /// <summary>Shorter words have too many neighbours.</summary>
+    private const int MinLength = 4;
+
+    /// <summary>The neighbours of a word that are added. Each must be in at least half as many topics as the commonest one.</summary>
+    private const int MaxAdded = 3;
+
+    /// <summary>Neighbours in more topics count as equally common, so that they need not be read to their end.</summary>
+    private const int MaxCounted = 200;
+
+    /// <summary>So many letters are tried as an ending, if the board has the right word only without it.</summary>
+    private const int MaxEnding = 3;
+
+    /// <summary>A word that only the filters hide is no typo.</summary>
+    private readonly SearchScope _everywhere = new(scope.Topic, [], [], Conversations: scope.Conversations) { Gate = scope.Gate };
+
+    public SearchQuery Mended(SearchQuery query) => query with { Wanted = [.. query.Wanted.Select(Mended)] };
+
+    private SearchTerm Mended(SearchTerm term)
+    {
+        if (term is not { Forms: { } forms, Words: [{ Length: >= MinLength } word] } || !SearchVocabulary.Lists(word))
+            return term;
+        if (word.Any(char.IsSurrogate) || TopicsWith(term, limit: 1) > 0)
+            return term;
+        var stems = forms.Stems.Keys.Where(stem => stem != word && stem.Length > MinLength && stem.Length + MaxEnding >= word.Length);
+        var added = CommonestNear([word]) is [_, ..] nearest ? nearest : CommonestNear(stems);
+        var others = added.Select(other => new SearchTerm([other], false, false) { Forms = forms.For(other) });
+        return term with { Corrections = added, Alternatives = [.. term.Alternatives, .. others] };
+    }
+
+    private List<string> CommonestNear(IEnumerable<string> words)
+    {
+        var found = words
+            .SelectMany(new SearchVocabulary(index.Statements).NeighboursOf)
+            .Distinct()
+            .Select(word => (Word: word, Topics: TopicsWith(new([word], false, false) { Forms = null }, MaxCounted)))
+            .Where(neighbour => neighbour.Topics > 0)
+            .OrderByDescending(neighbour => neighbour.Topics)
+            .ThenBy(neighbour => neighbour.Word, StringComparer.Ordinal)
+            .ToList();
+        return [.. found.Where(neighbour => 2 * neighbour.Topics >= found[0].Topics).Take(MaxAdded).Select(neighbour => neighbour.Word)];
+    }
+
+    private int TopicsWith(SearchTerm term, int limit)
+    {
+        var matches = new TermMatches(index, [IndexExpression.VariantsOf(term, index)], _everywhere, null);
+        var topics = new HashSet<Guid>();
+        foreach (var (row, _) in IndexPart.All.SelectMany(part => matches.In(part, cancel)))
+        {
+            var topic = index.Slots.TopicOf(row);
+            if (topics.Contains(topic) || _everywhere.TopicOf(topic) is null || !_everywhere.Admits(index.EntryOf(row)))
+                continue;
+            topics.Add(topic);
+            if (topics.Count == limit)
+                break;
+        }
+        return topics.Count;
+    }
+}
