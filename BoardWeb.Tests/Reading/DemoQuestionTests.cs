@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using Connect.BoardWeb.Tests.Integrations.Archive;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Demo;
 using Connect.Node.Settings;
