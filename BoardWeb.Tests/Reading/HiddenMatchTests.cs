@@ -30,11 +30,11 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
         var (staff, _) = await mona.TopicAsync(await StaffChannelAsync(stage), _word);
         // Two words of equal weight, and two neighbours of a typo. Hidden posts have only one of each, and the typo itself.
         var (left, right, typo) = ($"{_word}l", $"{_word}r", Random.Shared.GetString("bcdfghjkmpqvwxz", 12));
-        await ann.ReplyAsync(open, $"{left} {typo}b");
-        await ann.ReplyAsync(other, $"{right} {typo}k");
-        var secret = $"{_word} {_word}secret {right} {typo} {typo}k {typo}x";
+        await ann.ReplyAsync(open, $"{left} b{typo}");
+        await ann.ReplyAsync(other, $"{right} k{typo}");
+        var secret = $"{_word} {_word}secret {right} v{typo} k{typo} x{typo}";
         var before = await AnswersAsync();
-        Assert.Contains(before, page => page.Contains($"\"added\":[\"{typo}b\",\"{typo}k\"]", StringComparison.Ordinal));
+        Assert.Contains(before, page => page.Contains($"\"added\":[\"b{typo}\",\"k{typo}\"]", StringComparison.Ordinal));
 
         await Task.WhenAll(Enumerable.Range(0, 11).Select(_ => mona.ReplyAsync(staff, secret)));
         await sam.ReplyAsync(open, secret);
@@ -59,7 +59,7 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
                 var q in new[] { _word, $"{_word}&order=best", $"{_word}*", $"{_word}secret", $"{_word}&topic={open}", $"from:{mona.Name}" }
             )
                 answers.AddRange((await PagesAsync(ann, $"q={q}")).Select(page => page.ToJsonString()));
-            foreach (var q in new[] { $"{left}+{right}", $"{_word}+{right}+{_word}secret", $"{_word}+-{right}", typo })
+            foreach (var q in new[] { $"{left}+{right}", $"{_word}+{right}+{_word}secret", $"{_word}+-{right}", $"v{typo}" })
                 answers.AddRange((await PagesAsync(ann, $"q={q}&match=some")).Select(page => page.ToJsonString()));
             return answers;
         }

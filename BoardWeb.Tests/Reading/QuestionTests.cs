@@ -29,9 +29,9 @@ public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
         await TopicAsync("How do I do it?", "Tell me how to.");
         var items = await AskAsync("how do I redirect http to https");
         Assert.Equal([best, other], TopicsIn(items));
-        Assert.Equal(["", "redirect http"], items.Select(item => string.Join(' ', item!["missing"]!.AsArray().GetValues<string>())));
+        Assert.Equal(["", "redirect"], items.Select(item => string.Join(' ', item!["missing"]!.AsArray().GetValues<string>())));
         var page = await PageAsync("how do I redirect http to https");
-        Assert.Equal("redirect, http", Assert.Single(page.QuerySelectorAll(".without s")).TextContent);
+        Assert.Equal("redirect", Assert.Single(page.QuerySelectorAll(".without s")).TextContent);
         Assert.Equal([best], TopicsIn(await AskAsync("\"redirect http\" slow server")));
         Assert.Equal([other], TopicsIn(await AskAsync("https -redirecting")));
         // Without the parameter, one post needs all words.
@@ -69,7 +69,7 @@ public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
 
     [Theory]
     [InlineData("certifcate", "certificate")]
-    [InlineData("certifficate", "certificate")]
+    [InlineData("ceertificate", "certificate")]
     [InlineData("certifciate", "certificate")]
     [InlineData("kertificate", "certificate")]
     [InlineData("Gänsblümchen", "gänseblümchen")]

@@ -33,9 +33,6 @@ public sealed class BoardSearch(
     /// <summary>In filters, the name of the channel that stands for private conversations. Other searches do not cover them.</summary>
     private const string Messages = "messages";
 
-    /// <summary>In filters, the name of the channel that stands for all titles.</summary>
-    private const string Titles = "title";
-
     /// <summary>In filters, the name of the user who searches.</summary>
     private const string Me = "me";
 
@@ -65,7 +62,7 @@ public sealed class BoardSearch(
         {
             if (await channels.FindAsync(slug.ToLowerInvariant(), user, cancel) is { } channel)
                 inside.AddRange(channel.IdsWithSubchannels(user));
-            else if (slug == Titles)
+            else if (slug == SearchFilters.Titles)
                 inTitles = true;
             else if (slug == Messages && Identity.AccountOf(user) is not null)
                 conversations =

@@ -57,17 +57,21 @@ internal sealed class CommonWords
             let telling = words.Count(list.Telling.Contains)
             let all = words.Count(list.All.Contains)
             where telling >= 2 || (telling == 1 && all >= 3) || (list.Language.Bit == own && all > 0)
-            select (list.Language.Bit, Words: all)
+            select (list.Language.Bit, Words: list.Language.Bit == own && all >= 2 ? all + 1 : all) // a close call goes to the reader's
         ).ToList();
         var most = counts.Select(count => count.Words).DefaultIfEmpty().Max();
         var best = counts.Where(count => count.Words == most).Sum(count => count.Bit);
         _skipped = best == 0 || (best & own) != 0 ? own : best;
         // Technical terms are English in all languages.
-        Languages = most < 2 ? SearchLanguage.Any : best | own | SearchLanguage.All.Single(language => language.Code == "en").Bit;
+        Languages = best | own | SearchLanguage.All.Single(language => language.Code == "en").Bit;
+        TellLanguage = most >= 2;
     }
 
-    /// <summary>The bits of the languages in which the question's words can have other forms.</summary>
+    /// <summary>The bits of the languages that the question probably has.</summary>
     public int Languages { get; }
+
+    /// <summary>The question has enough common words to be sure of its <see cref="Languages"/>.</summary>
+    public bool TellLanguage { get; }
 
     public bool Contains(string word) =>
         Lists.Any(list => (list.Language.HasOwnScript || (_skipped & list.Language.Bit) != 0) && list.All.Contains(word));

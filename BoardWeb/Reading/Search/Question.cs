@@ -27,15 +27,18 @@ public static class Question
         };
 
     /// <summary>In the typed order. If there are too many, phrases in quotes stay.</summary>
-    internal static List<SearchTerm> MeaningfulTerms(SearchQuery query, bool splits)
+    /// <param name="isOwnLanguage">It is written in the reader's language, unless its words tell another. In some other language, "plant"
+    /// is a form of "plan".</param>
+    internal static List<SearchTerm> MeaningfulTerms(SearchQuery query, bool splits, bool isOwnLanguage = false)
     {
         var typed = query.Typed.Where(each => !each.IsUnwanted).Select(each => each.Term).ToList();
         var common = new CommonWords([.. typed.SelectMany(term => term.Words)], LanguageTag.LanguageOf(Language.Current));
+        var languages = isOwnLanguage || common.TellLanguage ? common.Languages : SearchLanguage.Any;
         var terms = typed
             .SelectMany(term => splits ? Split(term) : [term])
             .Where(term => term.IsExact || term.IsBeginning || !term.Words.All(common.Contains))
             .DistinctBy(term => (string.Join(' ', term.Words), term.IsExact, term.IsBeginning))
-            .Select(term => term.Forms is null ? term : term with { Forms = new(term.Words[0], common.Languages) });
+            .Select(term => term.Forms is null ? term : term with { Forms = new(term.Words[0], languages) });
         return [.. terms.Index().OrderByDescending(term => term.Item.IsExact).Take(MaxTerms).OrderBy(t => t.Index).Select(t => t.Item)];
     }
 

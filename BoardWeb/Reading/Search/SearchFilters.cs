@@ -19,6 +19,9 @@ public sealed record SearchFilters(
     /// <summary>The one of the <see cref="Others"/> for which the page has a switch.</summary>
     public static readonly (string Name, string Value) Solved = ("is", "solved");
 
+    /// <summary>The name of the channel that stands for all titles, unless the board has a channel with it.</summary>
+    internal const string Titles = "title";
+
     private const string Channel = "in",
         Author = "from",
         After = "after",
@@ -65,6 +68,8 @@ public sealed record SearchFilters(
                 string.Compare(text, start, name + ":", 0, name.Length + 1, StringComparison.OrdinalIgnoreCase) == 0
                 && start + name.Length + 1 < text.Length
                 && !char.IsWhiteSpace(text[start + name.Length + 1])
+                // Sentences and error messages have "is:" too.
+                && (name != Solved.Name || text.AsSpan(start + name.Length + 1).StartsWith(Solved.Value, StringComparison.Ordinal))
             );
 
     /// <summary>Adds a typed filter: <c>after:2026</c> includes this year, and <c>before:2026</c> does not.</summary>
@@ -87,7 +92,7 @@ public sealed record SearchFilters(
     /// <summary>These filters, except for those that the others have too.</summary>
     internal SearchFilters ReplacedBy(SearchFilters others) =>
         new(
-            others.Channels.Count > 0 ? others.Channels : Channels,
+            others.Channels.Any(slug => slug != Titles) ? others.Channels : [.. Channels, .. others.Channels],
             others.Authors.Count > 0 ? others.Authors : Authors,
             others.From ?? From,
             others.Until ?? Until

@@ -55,7 +55,8 @@ public sealed class TopicSuggestions(
     {
         // In a title, quotes, dashes, stars and colons mean nothing.
         var words = string.Concat(title.Select(sign => SearchQuery.IsSyntax(sign) ? ' ' : sign));
-        if (SearchQuery.Parse(words).Query is not { } typed || Question.MeaningfulTerms(typed, splits: true) is not [_, ..] terms)
+        var typed = SearchQuery.Parse(words).Query ?? SearchQuery.Everything;
+        if (Question.MeaningfulTerms(typed, splits: true, isOwnLanguage: true) is not [_, ..] terms)
             return [];
         var query = typed with { Wanted = terms, MatchesSome = true };
         var best = (await ranked.FindAsync(query, SearchScope.Everything, null, MaxSimilar, user, cancel)).Hits;
