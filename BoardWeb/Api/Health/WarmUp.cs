@@ -45,7 +45,10 @@ public sealed class WarmUp(IServiceProvider services, ILogger<WarmUp> log) : Bac
                 await Task.Delay(KeysEvery, stoppingToken);
             using var late = new CancellationTokenSource(Limit);
             using var ending = late.Token.Register(() => _isOver = true);
-            Answers = await new WarmUpRequests(services, pipeline).SendAllAsync(stoppingToken);
+            var requests = new WarmUpRequests(services, pipeline);
+            Answers = [.. await requests.SendAllAsync(stoppingToken)];
+            _isOver = true; // posts need not wait for the search
+            await requests.SearchAsync(stoppingToken);
         }
         catch (Exception e)
         {

@@ -44,6 +44,9 @@ internal sealed class WarmUpRequests(IServiceProvider services, RequestDelegate 
         return _answers;
     }
 
+    /// <summary>The first search loads the stemmers and the common words of all languages.</summary>
+    public Task SearchAsync(CancellationToken cancel) => BrowseAsync("GET /search?q=where+is+a+rehearsed+qeustion", null, cancel);
+
     private static ClaimsPrincipal Member(DateTimeOffset now) =>
         Identity.Of(new(Rehearsal.Account, "Rehearsal", null, new([])), Session, now, began: now);
 
@@ -102,14 +105,16 @@ internal sealed class WarmUpRequests(IServiceProvider services, RequestDelegate 
         );
     }
 
-    /// <param name="call">The method and the path.</param>
+    /// <param name="call">The method and the address.</param>
     private async Task SendAsync(string call, Action<HttpRequest> prepare, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
         await using var scope = services.CreateAsyncScope();
         var context = new DefaultHttpContext { RequestServices = scope.ServiceProvider, RequestAborted = cancel };
         var request = context.Request;
-        (request.Method, request.Path) = (call.Split(' ')[0], call.Split(' ')[1]);
+        var parts = call.Split(' ', '?');
+        (request.Method, request.Path) = (parts[0], parts[1]);
+        request.QueryString = parts is [_, _, var query] ? new($"?{query}") : QueryString.Empty;
         (request.Protocol, request.Scheme, request.Host) = (HttpProtocol.Http11, Uri.UriSchemeHttp, new("localhost"));
         context.Connection.RemoteIpAddress = IPAddress.Any; // it uses up the limits of no client
         context.Features.Set(new Rehearsal(User));
