@@ -52,7 +52,10 @@ public sealed class SearchWordTests : IDisposable
     [InlineData("Les chevaux sont dans le pré", "fr")]
     [InlineData("OK", "unknown")]
     public void Common_words_tell_the_language_of_a_text(string text, string language) =>
-        Assert.Equal([language], SearchLanguage.Of(SearchWords.Of(text)));
+        Assert.Equal(
+            SearchLanguage.All.SingleOrDefault(each => each.Code == language)?.Bit ?? SearchLanguage.Any,
+            SearchLanguage.MaskOf(SearchWords.Of(text))
+        );
 
     [Theory]
     [InlineData("How do I redirect the ports?", "redirect ports")]

@@ -350,9 +350,6 @@ public sealed record SearchItem(PostItem Post, Guid Topic, string Title, string 
             Further = hit.Further is { } further ? new(item(further.Post), further.Excerpt) : null,
             Answer = hit.Answer is { } answer ? new(item(answer.Post), answer.Excerpt) : null,
         };
-
-    public static SearchItem Of(SearchHit hit, NodeNames names) =>
-        new(PostItem.Of(hit.Post, names), hit.Post.Topic, hit.Title, hit.Excerpt);
 }
 
 /// <param name="Excerpt">As in <see cref="SearchItem"/>.</param>

@@ -42,7 +42,7 @@ public static class Question
         return [.. terms.Index().OrderByDescending(term => term.Item.IsExact).Take(MaxTerms).OrderBy(t => t.Index).Select(t => t.Item)];
     }
 
-    private static IEnumerable<SearchTerm> Split(SearchTerm term)
+    private static List<SearchTerm> Split(SearchTerm term)
     {
         var words = SearchWords.Of(term.Text);
         var splits = words.Count(IsLetter) > MaxJoinedLetters || words.Any(IsSeparate);

@@ -36,9 +36,6 @@ public sealed record SearchLanguage(
     params IReadOnlyList<Func<TokenStream, TokenStream>> Stemmers
 )
 {
-    /// <summary>The code of a text in which no language was recognized.</summary>
-    public const string Unknown = "unknown";
-
     /// <summary>The bits of all languages.</summary>
     public const int Any = -1;
 
@@ -189,12 +186,9 @@ public sealed record SearchLanguage(
     public bool Writes(char letter) => letter >= Script.First && letter <= Script.Last;
 
     /// <summary>
-    /// The codes of the languages whose common words are most frequent in a text: usually one, and several if they cannot be told apart.
+    /// The bits of the languages whose common words are most frequent in a text: usually one, several if they cannot be told apart, and
+    /// <see cref="Any"/> if none was recognized.
     /// </summary>
-    public static IReadOnlyList<string> Of(IEnumerable<SearchWord> words) =>
-        MaskOf(words) is not Any and var mask ? [.. All.Where(l => (mask & l.Bit) != 0).Select(l => l.Code)] : [Unknown];
-
-    /// <summary>The bits of the languages of <see cref="Of"/>; <see cref="Any"/> if none was recognized.</summary>
     public static int MaskOf(IEnumerable<SearchWord> words)
     {
         var counts = new int[All.Count];
