@@ -31,7 +31,7 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
         // Two words of equal weight, and two neighbours of a typo. Hidden posts have only one of each, and the typo itself.
         var (left, right, typo) = ($"{_word}l", $"{_word}r", Random.Shared.GetString("bcdfghjkmpqvwxz", 12));
         await ann.ReplyAsync(open, $"{left} b{typo}");
-        await ann.ReplyAsync(other, $"{right} k{typo}");
+        var spelled = await ann.ReplyAsync(other, $"{right} k{typo}");
         var secret = $"{_word} {_word}secret {right} v{typo} k{typo} x{typo}";
         var before = await AnswersAsync();
         Assert.Contains(before, page => page.Contains($"\"added\":[\"b{typo}\",\"k{typo}\"]", StringComparison.Ordinal));
@@ -50,6 +50,9 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
         await ann.CallAsync($"DELETE posts/{visible[1]}");
         Assert.Equal([visible[0]], PostsIn([Assert.Single(await PagesAsync(ann, $"q={_word}"))]));
         Assert.Equal([visible[0]], PostsIn([Assert.Single(await PagesAsync(ann, $"q={_word}&order=best"))]));
+        await ann.CallAsync($"DELETE posts/{spelled}");
+        var corrections = (await ann.CallAsync($"GET search?q=v{typo}&match=some"))["corrections"]!;
+        Assert.Equal($"b{typo}", (string?)Assert.Single(corrections[0]!["added"]!.AsArray()));
 
         async Task<List<string>> AnswersAsync()
         {

@@ -65,6 +65,20 @@ public sealed class RankedSearchTests(MariaDbStage stage)
     }
 
     [Fact]
+    public async Task A_deletion_between_two_pages_loses_no_other_topic()
+    {
+        using var ann = await TestAccount.NewAsync(stage, stage.A);
+        Guid[] topics = [await stage.TopicAsync(), await stage.TopicAsync(), await stage.TopicAsync()];
+        var replies = await Task.WhenAll(topics.Select(topic => ann.ReplyAsync(topic, _word)));
+        await IndexAsync();
+        var first = await ann.CallAsync($"GET search?q={_word}&order=best&limit=1");
+        await ann.CallAsync($"DELETE posts/{replies[0]}");
+        await IndexAsync();
+        var second = await ann.CallAsync($"GET search?q={_word}&order=best&after={first["next"]}");
+        Assert.Equal([topics[2], topics[1]], TopicsIn([first, second]));
+    }
+
+    [Fact]
     public async Task Old_topics_are_ranked_behind_any_number_of_newer_matches_also_after_a_change()
     {
         using var mona = await TestAccount.NewAsync(stage, stage.A, "moderator");

@@ -91,7 +91,10 @@ public sealed partial class NewMembers : IDisposable
     /// Whether a post is held for review, because too few posts of its author are published. While the search index of this node is
     /// incomplete, posts cannot be counted. Then it depends on the age of the account (<see cref="FallbackAge"/>).
     /// </summary>
-    public async Task<bool> IsHeldAsync(ClaimsPrincipal user, CancellationToken cancel)
+    public Task<bool> IsHeldAsync(ClaimsPrincipal user, CancellationToken cancel) => IsHeldAsync(user, waits: true, cancel);
+
+    /// <param name="waits">It may wait a few seconds for a new index. Lists of people must not.</param>
+    private async Task<bool> IsHeldAsync(ClaimsPrincipal user, bool waits, CancellationToken cancel)
     {
         var limits = Limits;
         if (
@@ -101,7 +104,7 @@ public sealed partial class NewMembers : IDisposable
             || user.HasClaim(Identity.Unlimited, "1")
         )
             return false;
-        return !await HasPublishedAsync(account, limits.Wait, cancel);
+        return !await HasPublishedAsync(account, limits.Wait, waits, cancel);
     }
 
     /// <summary>Why the user cannot upload files; null if they can.</summary>
@@ -113,15 +116,24 @@ public sealed partial class NewMembers : IDisposable
     {
         var now = _time.GetUtcNow();
         var user = Identity.Of(account, "standing", now);
-        return Standings.Of(account, now, isNew: await UntilAsync(user, cancel) is not null || await IsHeldAsync(user, cancel));
+        var isNew = await UntilAsync(user, cancel) is not null || await IsHeldAsync(user, waits: false, cancel);
+        return Standings.Of(account, now, isNew);
     }
 
-    /// <summary>While posts cannot be counted, it depends on the age of the account, as in <see cref="IsHeldAsync"/>.</summary>
-    internal async Task<bool> HasPublishedAsync(Guid account, int posts, CancellationToken cancel)
+    /// <summary>While posts cannot be counted, it depends on the age of the account (<see cref="FallbackAge"/>).</summary>
+    internal Task<bool> HasPublishedAsync(Guid account, int posts, CancellationToken cancel) =>
+        HasPublishedAsync(account, posts, waits: true, cancel);
+
+    private async Task<bool> HasPublishedAsync(Guid account, int posts, bool waits, CancellationToken cancel)
     {
         // Asked before the count, because a new index can become complete meanwhile.
-        if (!_search.IsComplete && Uuid7.TimeOf(_dates.Of(account)) + FallbackAge < _time.GetUtcNow())
+        var (isComplete, isBuilding) = (_search.IsComplete, _search.IsBuilding);
+        if (!isComplete && Uuid7.TimeOf(_dates.Of(account)) + FallbackAge < _time.GetUtcNow())
             return true;
+        if (await PublishedAsync(account, posts, cancel) >= posts)
+            return true;
+        if (!isBuilding || !waits)
+            return false;
         // A new index takes the newest posts first, so it soon has all of a young account.
         await _search.ReachAsync(account, cancel);
         return await PublishedAsync(account, posts, cancel) >= posts;

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Web;
@@ -80,7 +81,7 @@ public sealed class SearchModel(
             ? QueryHelpers.AddQueryString(
                 Channels.Any(each => each.Slug == Channel) ? $"/c/{Channel}/new" : "/new-topic",
                 "title",
-                Query!.Filters.IsEmpty ? Query.Text : string.Join(' ', Query.Wanted.Select(term => term.Text))
+                TitleOf(Query!)
             )
             : null;
 
@@ -165,6 +166,13 @@ public sealed class SearchModel(
         Fault = Result.Fault;
         IsIncomplete = Fault is null && ((hasPosts && !search.IsComplete) || Others.Any(others => !others.Complete));
         return Fault is null ? Page() : FormWithErrors(StatusCodes.Status503ServiceUnavailable);
+    }
+
+    private static string TitleOf(SearchQuery query)
+    {
+        var text = string.Join(' ', query.Typed.Where(each => !each.IsUnwanted).Select(each => each.Term.Text));
+        const int MaxTitle = PostRules.MaxTitle;
+        return text.Length <= MaxTitle ? text : text[..(char.IsLowSurrogate(text[MaxTitle]) ? MaxTitle - 1 : MaxTitle)];
     }
 
     private async Task FindPostsAsync(SearchQuery query, SearchScope scope, Guid? before, RankCursor? after, CancellationToken cancel)

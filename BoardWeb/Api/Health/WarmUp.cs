@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.KeyRing;
+using Connect.BoardWeb.Reading.Search;
 
 namespace Connect.BoardWeb.Api.Health;
 
@@ -48,6 +49,8 @@ public sealed class WarmUp(IServiceProvider services, ILogger<WarmUp> log) : Bac
             var requests = new WarmUpRequests(services, pipeline);
             Answers = [.. await requests.SendAllAsync(stoppingToken)];
             _isOver = true; // posts need not wait for the search
+            while (services.GetRequiredService<SearchIndexer>().Index is null && !late.IsCancellationRequested)
+                await Task.Delay(KeysEvery, stoppingToken);
             await requests.SearchAsync(stoppingToken);
         }
         catch (Exception e)

@@ -11,5 +11,5 @@ internal sealed class SolvedFilter(AnswerReader answers) : ISearchFilter
     public string Hint => T["Answers.SearchHint"];
 
     public async Task<IEnumerable<Guid>> TopicsAsync(string value, ClaimsPrincipal user, CancellationToken cancel) =>
-        value == SearchFilters.Solved.Value ? await answers.AllShownAsync(cancel) : [];
+        SearchFilters.IsSolved(value) ? await answers.AllShownAsync(cancel) : [];
 }

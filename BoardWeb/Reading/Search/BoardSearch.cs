@@ -62,7 +62,7 @@ public sealed class BoardSearch(
         {
             if (await channels.FindAsync(slug.ToLowerInvariant(), user, cancel) is { } channel)
                 inside.AddRange(channel.IdsWithSubchannels(user));
-            else if (slug == SearchFilters.Titles)
+            else if (SearchFilters.IsTitles(slug))
                 inTitles = true;
             else if (slug == Messages && Identity.AccountOf(user) is not null)
                 conversations =
@@ -150,7 +150,7 @@ public sealed class BoardSearch(
         {
             var gated = scope with { Gate = new(directory, viewer with { OnlyPublished = !scope.WithRemoved }) };
             if (query.MendsTypos)
-                query = await index.ReadAsync(reader => new Typos(reader, gated, soon.Token).Mended(query), soon.Token);
+                query = await MendedAsync(index, query, gated, soon.Token);
             var result = await find(index, query, gated, soon.Token);
             return result with { Hits = [.. result.Hits.Select(WithExcerpt)], Query = result.WithAccents(query) };
         }
@@ -179,6 +179,29 @@ public sealed class BoardSearch(
             if (read.GetValueOrDefault(id) is { IsDeleted: false } post && gated.TopicOf(post.Topic) is { } topic)
                 hits.Add(new(post, topic.Title, "") { Channel = topic.Channel });
         return hits;
+    }
+
+    private async Task<SearchQuery> MendedAsync(SearchIndex index, SearchQuery query, SearchScope gated, CancellationToken cancel)
+    {
+        // A word that only the filters hide is no typo.
+        var everywhere = new SearchScope(gated.Topic, [], [], Conversations: gated.Conversations) { Gate = gated.Gate };
+        var gone = new HashSet<long>();
+        while (true)
+        {
+            var (mended, witnesses) = await index.ReadAsync(Mend, cancel);
+            if (IsComplete && mended.Wanted.All(term => term.Corrections.Count == 0))
+                return mended;
+            var shown = await HitsAsync(everywhere, [.. witnesses.Select(post => post.Id).Distinct()], cancel);
+            if (witnesses.ExceptBy(shown.Select(hit => hit.Post.Id), post => post.Id).ToList() is not [_, ..] missing)
+                return mended;
+            gone.UnionWith(missing.Select(post => post.Row));
+        }
+
+        (SearchQuery, List<IndexEntry>) Mend(IndexReader reader)
+        {
+            var typos = new Typos(reader, everywhere, gone, cancel);
+            return (typos.Mended(query), typos.Witnesses);
+        }
     }
 
     /// <summary>The index has the order of the ids, so posts from a clock that was ahead are merged in by their dates.</summary>

@@ -1,5 +1,3 @@
-using SQLitePCL;
-
 namespace Connect.BoardWeb.Reading.Search;
 
 /// <summary>
@@ -61,7 +59,8 @@ internal sealed class IndexPurge(IndexReader index, SearchVocabulary vocabulary)
         _steps.Enqueue(() => vocabulary.NoteUnused(part));
         _steps.Enqueue(() =>
         {
-            if (vocabulary.HasUnused)
+            // Once in each round of the parts.
+            if (Statements.Number("SELECT 1 FROM unpurged WHERE part > ?1", (long)part.Number) is null && vocabulary.HasUnused)
                 Rewrite(SearchVocabulary.UsedRows);
             Statements.Run("DELETE FROM unpurged WHERE part = ?1 AND requests = ?2", (long)part.Number, requests);
             _logHasWords = true;
@@ -86,11 +85,6 @@ internal sealed class IndexPurge(IndexReader index, SearchVocabulary vocabulary)
         Statements.Execute("DETACH scratch");
     }
 
-    private bool EmptyLog()
-    {
-        index.WaitForLocks(false);
-        var isBusy = Statements.First("PRAGMA wal_checkpoint(TRUNCATE)", static row => raw.sqlite3_column_int(row, 0) != 0);
-        index.WaitForLocks(true);
-        return !isBusy;
-    }
+    /// <summary>It waits a moment for running searches.</summary>
+    private bool EmptyLog() => Statements.Number("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
 }

@@ -20,6 +20,9 @@ internal sealed class IndexReader : IDisposable
 {
     private const string Entries = "SELECT place, id, author, languages FROM entry WHERE place BETWEEN ?1 AND ?2 ORDER BY place";
 
+    /// <summary>How long a statement waits if the file is locked.</summary>
+    private const int LockMilliseconds = 2000;
+
     private static readonly (long, long) AllRows = (0, long.MaxValue);
 
     private readonly SqliteConnection _connection;
@@ -40,15 +43,12 @@ internal sealed class IndexReader : IDisposable
             var (id, author) = (SqliteStatements.IdIn(row, 1), SqliteStatements.IdIn(row, 2));
             return new(place, id, Slots.TopicOf(place), author, raw.sqlite3_column_int(row, 3));
         };
-        WaitForLocks(true);
+        _ = raw.sqlite3_busy_timeout(_connection.Handle, LockMilliseconds);
     }
 
     public SqliteStatements Statements { get; }
 
     public TopicSlots Slots { get; }
-
-    /// <summary>Whether a statement waits up to two seconds if the file is locked, or fails at once.</summary>
-    public void WaitForLocks(bool waits) => _ = raw.sqlite3_busy_timeout(_connection.Handle, waits ? 2000 : 0);
 
     /// <summary>Ends the running statements. Any thread may call it.</summary>
     public void Interrupt() => raw.sqlite3_interrupt(_connection.Handle);

@@ -9,6 +9,9 @@ public static class Question
     /// <summary>The maximum number of wanted terms, and of unwanted ones. A ranking has one bit for each wanted one.</summary>
     private const int MaxTerms = 30;
 
+    /// <summary>Of common words, and of one or two letters with a star, only so many count. Each is in nearly all posts.</summary>
+    private const int MaxFrequent = 4;
+
     /// <summary>In scripts without spaces, more letters than these are taken for several words.</summary>
     private const int MaxJoinedLetters = 4;
 
@@ -20,7 +23,7 @@ public static class Question
     public static SearchQuery Of(SearchQuery query, bool matchesSome, bool mendsTypos) =>
         query with
         {
-            Wanted = MeaningfulTerms(query, matchesSome) is [_, ..] terms ? terms : query.Wanted,
+            Wanted = MeaningfulTerms(query, matchesSome) is [_, ..] terms ? terms : [.. query.Wanted.Take(MaxFrequent)],
             Unwanted = [.. query.Typed.Where(each => each.IsUnwanted).Select(each => each.Term).Take(MaxTerms)],
             MatchesSome = matchesSome,
             MendsTypos = mendsTypos,
@@ -34,7 +37,9 @@ public static class Question
         var typed = query.Typed.Where(each => !each.IsUnwanted).Select(each => each.Term).ToList();
         var common = new CommonWords([.. typed.SelectMany(term => term.Words)], LanguageTag.LanguageOf(Language.Current));
         var languages = isOwnLanguage || common.TellLanguage ? common.Languages : SearchLanguage.Any;
+        var surplus = typed.Where(term => term is { IsBeginning: true, Words: [{ Length: <= 2 }], Text: [.., '*'] }).Skip(MaxFrequent);
         var terms = typed
+            .Except(surplus)
             .SelectMany(term => splits ? Split(term) : [term])
             .Where(term => term.IsExact || term.IsBeginning || !term.Words.All(common.Contains))
             .DistinctBy(term => (string.Join(' ', term.Words), term.IsExact, term.IsBeginning))

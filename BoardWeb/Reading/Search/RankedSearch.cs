@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Topics;
 
 namespace Connect.BoardWeb.Reading.Search;
@@ -8,7 +9,7 @@ namespace Connect.BoardWeb.Reading.Search;
 internal sealed record RankedPage(List<RankedTopic> Topics, RankCursor? Next, bool IsPartial);
 
 /// <summary>Searches with the best topics first, and one result for each (docs/use/search.md).</summary>
-public sealed class RankedSearch(BoardSearch search, TopicDirectory directory, IEnumerable<ITopicPart> parts)
+public sealed class RankedSearch(BoardSearch search, TopicDirectory directory, RowDates dates, IEnumerable<ITopicPart> parts)
 {
     /// <summary>The values of the parameter <c>order</c>.</summary>
     public const string Best = "best",
@@ -35,7 +36,7 @@ public sealed class RankedSearch(BoardSearch search, TopicDirectory directory, I
         async Task<SearchResult> PageAsync(SearchIndex index, SearchQuery mended, SearchScope gated, CancellationToken soon)
         {
             var allTopics = after?.AllTopics ?? gated.Conversations?.Count ?? directory.Known.CountSeenBy(gated.Gate!.Viewer);
-            var gone = new HashSet<long>();
+            var (gone, checksEach) = (new HashSet<long>(), !search.IsComplete && directory.Removals.Any);
             // One turn, unless a match was deleted or hidden a moment ago.
             while (true)
             {
@@ -51,13 +52,14 @@ public sealed class RankedSearch(BoardSearch search, TopicDirectory directory, I
                         IsPartial = isPartial,
                     };
                 gone.UnionWith(missing.Select(match => match.Row));
+                checksEach |= !missing.TrueForAll(gated.Admits);
             }
 
             RankedPage Rank(IndexReader reader)
             {
                 if (mended.Wanted.Count == 0)
-                    return RecentTopics.Of(new MatchFinder(reader, mended, gated).Before(null, soon), gone, after, limit);
-                var ranking = new TopicRanking(reader, mended, gated, gone);
+                    return RecentTopics.Of(new MatchFinder(reader, mended, gated).Before(null, soon), gone, dates, after, limit);
+                var ranking = new TopicRanking(reader, mended, gated, gone, checksEach);
                 var best = ranking.Best(after, allTopics, limit + 1, soon);
                 var last = best.Count > limit ? best[limit - 1] : null;
                 return new(best, last is null ? null : new(after?.Newest ?? ranking.Newest(), last.Score, last.Id, allTopics), false);

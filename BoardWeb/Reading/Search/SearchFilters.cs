@@ -19,9 +19,6 @@ public sealed record SearchFilters(
     /// <summary>The one of the <see cref="Others"/> for which the page has a switch.</summary>
     public static readonly (string Name, string Value) Solved = ("is", "solved");
 
-    /// <summary>The name of the channel that stands for all titles, unless the board has a channel with it.</summary>
-    internal const string Titles = "title";
-
     private const string Channel = "in",
         Author = "from",
         After = "after",
@@ -60,6 +57,11 @@ public sealed record SearchFilters(
         static string[] Names(string? name) => string.IsNullOrWhiteSpace(name) ? [] : [name.Trim()];
     }
 
+    public static bool IsSolved(string value) => value.Equals(Solved.Value, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>This name of a channel stands for all titles, unless the board has a channel with it.</summary>
+    internal static bool IsTitles(string slug) => slug.Equals("title", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>The name of the filter that starts here, before a colon; null if there is none.</summary>
     internal static string? NameAt(string text, int start, IEnumerable<string> others) =>
         new[] { Channel, Author, After, Before }
@@ -69,7 +71,7 @@ public sealed record SearchFilters(
                 && start + name.Length + 1 < text.Length
                 && !char.IsWhiteSpace(text[start + name.Length + 1])
                 // Sentences and error messages have "is:" too.
-                && (name != Solved.Name || text.AsSpan(start + name.Length + 1).StartsWith(Solved.Value, StringComparison.Ordinal))
+                && (name != Solved.Name || IsSolved(text[(start + name.Length + 1)..].Split(' ')[0]))
             );
 
     /// <summary>Adds a typed filter: <c>after:2026</c> includes this year, and <c>before:2026</c> does not.</summary>
@@ -92,7 +94,7 @@ public sealed record SearchFilters(
     /// <summary>These filters, except for those that the others have too.</summary>
     internal SearchFilters ReplacedBy(SearchFilters others) =>
         new(
-            others.Channels.Any(slug => slug != Titles) ? others.Channels : [.. Channels, .. others.Channels],
+            others.Channels.Any(slug => !IsTitles(slug)) ? others.Channels : [.. Channels, .. others.Channels],
             others.Authors.Count > 0 ? others.Authors : Authors,
             others.From ?? From,
             others.Until ?? Until

@@ -33,6 +33,9 @@ public sealed class SearchIndexer(
     private static readonly TimeSpan ReachTimeout = TimeSpan.FromSeconds(5),
         ReachInterval = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A new index gets the posts of this time also in a pause, because they say who is a new member.</summary>
+    private static readonly TimeSpan UrgentAge = TimeSpan.FromDays(31);
+
     private readonly Table[] _tables = SearchUpdate.TablesWith(parts);
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly CatchUpDetector _catchingUp = new(time);
@@ -139,7 +142,10 @@ public sealed class SearchIndexer(
             if (IsBusy() && hasNews && mayPause)
             {
                 _complete = false;
-                return index.Purge.Continue();
+                if (_unreadBelow is not { } recent || Uuid7.TimeOf(recent.Value) < time.GetUtcNow() - UrgentAge)
+                    return index.Purge.Continue();
+                NoteUnread(await SearchBacklog.ContinueAsync(index, update, recent.Value, cancel));
+                return true;
             }
             if (rows != _read.Rows)
                 await _cursor!.SeekAsync(onlyBack: true, cancel);
@@ -201,6 +207,9 @@ public sealed class SearchIndexer(
         {
             index.Mark(cursor.Settled);
             await update.ApplyAsync(changes, cancel);
+            // A removal can move a title between a post that is indexed and one that is not yet.
+            if (IsBuilding && update.HasRemovals)
+                _repair!.Request();
             await NoteCalmAsync(update, cancel);
         }
     }

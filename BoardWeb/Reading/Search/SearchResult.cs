@@ -64,13 +64,16 @@ public sealed record SearchResult(IReadOnlyList<SearchHit> Hits, Guid? Next, str
     /// <summary>The index has only folded words. This gives corrections the accents that they have in the results.</summary>
     internal SearchQuery WithAccents(SearchQuery query)
     {
+        var wanted = query.Wanted.SelectMany(term => term.Corrections).ToHashSet();
+        if (wanted.Count == 0)
+            return query;
+        var written = new Dictionary<string, string>();
         var texts = Hits.SelectMany(hit => new[] { hit.Title, hit.Post.Body, hit.Further?.Post.Body ?? "" });
+        foreach (var text in texts.TakeWhile(_ => written.Count < wanted.Count))
+        foreach (var word in SearchWords.Of(text).Where(word => wanted.Contains(word.Text)))
+            written.TryAdd(word.Text, text[word.Start..word.End].ToLowerInvariant());
         return query with { Wanted = [.. query.Wanted.Select(term => term with { Corrections = [.. term.Corrections.Select(Written)] })] };
 
-        string Written(string folded) =>
-            texts
-                .SelectMany(text => SearchWords.Of(text).Where(word => word.Text == folded), (text, word) => text[word.Start..word.End])
-                .FirstOrDefault(folded)
-                .ToLowerInvariant();
+        string Written(string folded) => written.GetValueOrDefault(folded, folded);
     }
 }

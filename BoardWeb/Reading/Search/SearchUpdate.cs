@@ -31,8 +31,10 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, IS
         "SELECT r.id FROM post p STRAIGHT_JOIN post r FORCE INDEX (by_request) "
         + "ON r.request_key = p.request_key AND r.id > p.id WHERE p.id IN @ids";
 
-    private static readonly string ImportedRemovals =
-        $"SELECT DISTINCT subject_id FROM decision WHERE property = '{Removal.Property}' AND node = {ImportedRow.Origin}";
+    private const string WithRemoval = $"SELECT DISTINCT subject_id FROM decision WHERE property = '{Removal.Property}'";
+
+    /// <summary>The rows have changed what is removed.</summary>
+    public bool HasRemovals { get; private set; }
 
     /// <summary>The number of posts that were compared because their topics were imported or changed.</summary>
     public int InTopics { get; private set; }
@@ -55,10 +57,15 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, IS
         var topics = await IdsAsync("SELECT DISTINCT topic_id FROM post WHERE topic_id IN @ids", decided, cancel);
         foreach (var some in topics.Union(rows[CoreTables.ImportNote].Select(note => note.IdIn("topic_id"))).Chunk(PostsAtOnce))
             await CompareTopicsAsync(some, cancel);
-        var accounts = rows[CoreTables.Decision].Where(RemovedAccounts.DependOn).Select(d => d.IdIn("subject_id"));
+        var banned = rows[CoreTables.Decision].Where(RemovedAccounts.DependOn).Select(d => d.IdIn("subject_id"));
+        var accounts = await IdsAsync($"{WithRemoval} AND subject_id IN @ids", [.. banned], cancel);
         // The feed does not have imported decisions.
-        var imported = rows[CoreTables.ImportNote].Any() ? await QueryAsync(ImportedRemovals, new { }, cancel) : [];
-        var theirs = accounts.Union(imported).SelectMany(index.PostsOf).ToList();
+        var imported = rows[CoreTables.ImportNote].Any()
+            ? await QueryAsync($"{WithRemoval} AND node = {ImportedRow.Origin}", new { }, cancel)
+            : [];
+        HasRemovals |= accounts.Length + imported.Length > 0;
+        var unmarked = imported.SelectMany(index.PostsOf).Where(post => !IndexRow.IsRemoved(post.Row));
+        var theirs = accounts.SelectMany(index.PostsOf).Union(unmarked).ToList();
         await CompareAsync(theirs.Select(post => post.Id), cancel);
         // A removal, and its end, can give a title to another post.
         foreach (var some in theirs.Select(post => post.Topic).Distinct().Chunk(PostsAtOnce))

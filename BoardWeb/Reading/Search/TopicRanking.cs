@@ -13,7 +13,8 @@ internal sealed record RankedTopic(Guid Id, int Score, uint Missing, int Posts, 
 /// <summary>Reads all matches of one search that its scope admits, and orders their topics by <see cref="TopicScore"/>. Other rows change
 /// nothing, so the statistics of FTS5 are not used.</summary>
 /// <param name="gone">The rows of posts that were deleted or hidden a moment ago.</param>
-internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchScope scope, HashSet<long> gone)
+/// <param name="checksEach">The index may not know of a removal yet, so the author of each match is looked up.</param>
+internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchScope scope, HashSet<long> gone, bool checksEach)
 {
     private const int None = -1;
 
@@ -43,13 +44,14 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
         foreach (var part in IndexPart.All)
             Collect(matches.In(part, cancel));
         Weigh(allTopics);
+        var passed = after is null ? (int.MaxValue, Guid.AllBitsSet) : PlaceOf(after);
         var best = new PriorityQueue<int, (int Score, Guid Id)>();
         for (var i = 0; i < _topics.Count; i++)
         {
             if (!IsFound(_topics[i]))
                 continue;
             var place = (Score: ScoreOf(_topics[i]), _topics[i].Id);
-            if (after is not null && place.CompareTo((after.Score, after.Last)) >= 0)
+            if (place.CompareTo(passed) >= 0)
                 continue;
             if (best.Count < limit)
                 best.Enqueue(i, place);
@@ -68,6 +70,15 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
         return all.Where(row => IndexRow.TickOf(row) == tick).Max(row => index.EntryOf(row).Id);
     }
 
+    /// <summary>An edit or a deletion since the last page changes the weights, and with them the score of its last topic.</summary>
+    private (int Score, Guid Id) PlaceOf(RankCursor cursor)
+    {
+        for (var i = 0; i < _topics.Count; i++)
+            if (_topics[i].Id == cursor.Last && IsFound(_topics[i]))
+                return (ScoreOf(_topics[i]), cursor.Last);
+        return (cursor.Score, cursor.Last);
+    }
+
     private void Collect(IEnumerable<(long Row, uint Terms)> rows)
     {
         var places = new Dictionary<int, int>();
@@ -82,8 +93,7 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
                 continue;
             ref var topic = ref _topics[place];
             var (post, isTitle) = (IndexRow.PostOf(row), IndexRow.KindOf(row) == RowKind.Title);
-            // The index learns of a removal a moment later. Once that shows, all its posts are left out at once.
-            if ((gone.Count > 0 || topic.IsDuplicate) && (gone.Contains(post) || !scope.Admits(index.EntryOf(row))))
+            if (gone.Contains(post) || ((checksEach || topic.IsDuplicate) && !scope.Admits(index.EntryOf(row))))
                 continue;
             var terms = scope.InTitles && !isTitle ? found & _unwanted : found;
             topic.Terms |= terms;

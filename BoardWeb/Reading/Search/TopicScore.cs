@@ -18,7 +18,7 @@ internal static class TopicScore
     /// <summary>The frequency of a word in a very long title. A very short one has twice as much.</summary>
     private const double LongTitle = 3;
 
-    /// <summary>In characters: the title that lies between these.</summary>
+    /// <summary>In a title of so many characters, a word has one and a half times <see cref="LongTitle"/>.</summary>
     private const double ShortTitle = 20;
 
     /// <summary>Above 0, and higher for rarer words.</summary>

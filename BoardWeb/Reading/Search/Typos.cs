@@ -1,7 +1,8 @@
 namespace Connect.BoardWeb.Reading.Search;
 
 /// <summary>Gives each word of a search that finds nothing its nearest neighbours. Both steps count only what the reader can see.</summary>
-internal sealed class Typos(IndexReader index, SearchScope scope, CancellationToken cancel)
+/// <param name="gone">The rows of posts that were deleted or hidden after they were indexed.</param>
+internal sealed class Typos(IndexReader index, SearchScope scope, HashSet<long> gone, CancellationToken cancel)
 {
     /// <summary>Shorter words have too many neighbours.</summary>
     private const int MinLength = 4;
@@ -15,8 +16,9 @@ internal sealed class Typos(IndexReader index, SearchScope scope, CancellationTo
     /// <summary>So many letters are tried as an ending, if the board has the right word only without it.</summary>
     private const int MaxEnding = 3;
 
-    /// <summary>A word that only the filters hide is no typo.</summary>
-    private readonly SearchScope _everywhere = new(scope.Topic, [], [], Conversations: scope.Conversations) { Gate = scope.Gate };
+    /// <summary>For each typed word that finds something, and for each neighbour that does, one post with it. The index is behind the
+    /// rows, so the caller must check that these can still be read.</summary>
+    public List<IndexEntry> Witnesses { get; } = [];
 
     public SearchQuery Mended(SearchQuery query) => query with { Wanted = [.. query.Wanted.Select(Mended)] };
 
@@ -47,13 +49,18 @@ internal sealed class Typos(IndexReader index, SearchScope scope, CancellationTo
 
     private int TopicsWith(SearchTerm term, int limit)
     {
-        var matches = new TermMatches(index, [IndexExpression.VariantsOf(term, index)], _everywhere, null);
+        var matches = new TermMatches(index, [IndexExpression.VariantsOf(term, index)], scope, null);
         var topics = new HashSet<Guid>();
         foreach (var (row, _) in IndexPart.All.SelectMany(part => matches.In(part, cancel)))
         {
             var topic = index.Slots.TopicOf(row);
-            if (topics.Contains(topic) || _everywhere.TopicOf(topic) is null || !_everywhere.Admits(index.EntryOf(row)))
+            if (topics.Contains(topic) || gone.Contains(IndexRow.PostOf(row)) || scope.TopicOf(topic) is null)
                 continue;
+            var post = index.EntryOf(row);
+            if (!scope.Admits(post))
+                continue;
+            if (topics.Count == 0)
+                Witnesses.Add(post);
             topics.Add(topic);
             if (topics.Count == limit)
                 break;

@@ -58,6 +58,7 @@ internal sealed record SearchNumbers(string Build)
         yield return new("written for one erased post, in indexes", 1, ErasureMegabytes / IndexMegabytes);
         yield return new("seconds until a new post is found meanwhile", 5, NewPostSeconds);
         yield return new("failed searches for the commonest word or a message", 0, new[] { CommonestWord, LongMessage }.Count(IsNull));
+        yield return new("a reply beside searches, against one without", 1.5, ReplyBesideSearches / Reply);
         if (other is null)
             yield break;
         yield return new("two usual words, against the release", 0.5, TwoWords / other.TwoWords);

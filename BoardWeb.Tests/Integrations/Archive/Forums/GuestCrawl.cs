@@ -99,8 +99,8 @@ internal sealed partial class GuestCrawl
     [GeneratedRegex("(?:\\b(?:href|src)=\"|<loc>|\nLocation: )([^\"<\r\n]+)")]
     private static partial Regex Link();
 
-    /// <summary>Streams do not end, and forms that lead back have a new address for each page.</summary>
-    [GeneratedRegex("/live($|\\?)|^/(signin|signup|language)")]
+    /// <summary>Streams do not end, forms that lead back have a new address for each page, and filters only narrow a search.</summary>
+    [GeneratedRegex("/live($|\\?)|^/(signin|signup|language)|^/search\\?.*(since|solved|channel)=")]
     private static partial Regex Skipped();
 
     [GeneratedRegex("SECRET(-[a-z]+)*")]
