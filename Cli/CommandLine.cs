@@ -177,7 +177,14 @@ public static partial class CommandLine
             ),
             (
                 "Upgrade, stop or remove nodes",
-                [UpgradeVerb.Create(), MaintenanceVerb.Create(), LeaveVerb.Create(), ForgetVerb.Create(), WipeVerb.Create()]
+                [
+                    UpgradeVerb.Create(),
+                    RestartVerb.Create(),
+                    MaintenanceVerb.Create(),
+                    LeaveVerb.Create(),
+                    ForgetVerb.Create(),
+                    WipeVerb.Create(),
+                ]
             ),
             (
                 "Change settings, keys and tokens",
@@ -189,6 +196,7 @@ public static partial class CommandLine
                     KeyVerb.Create(),
                     PasswordVerb.Create(),
                     TlsVerb.Create(),
+                    UpkeepVerb.Create(),
                 ]
             ),
             (

@@ -26,6 +26,7 @@ using Connect.RingDaemon.Replication.Acknowledgement;
 using Connect.RingDaemon.Replication.Tables;
 using Connect.RingDaemon.Ring;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace Connect.RingDaemon;
 
@@ -76,8 +77,10 @@ public static class DaemonHost
             k.Listen(settings.DaemonListensAt(), listen =>
             {
                 listen.Protocols = HttpProtocols.Http1;
-                if (https)
-                    listen.UseHttps(ClusterTls.Own(settings.Tls, settings.Clock));
+                if (!https)
+                    return;
+                var served = new ServedCertificate(settings.Tls, settings.Clock);
+                listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(served.Options()) });
             });
             k.AddServerHeader = false;
             k.Limits.MaxRequestBodySize = 1 << 20;

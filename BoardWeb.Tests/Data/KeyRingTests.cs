@@ -81,6 +81,18 @@ public sealed class KeyRingTests
         Assert.True(SpinWait.SpinUntil(() => tickets.Unprotect(cookie) is null, TimeSpan.FromSeconds(60)));
     }
 
+    [Fact]
+    public void A_key_goes_on_working_after_its_ten_years()
+    {
+        var cluster = new ClusterKeys([ClusterKey.New(Now)]);
+        var expired = CookieKey.Successor(NewKey(cluster), cluster.Keys[0], Now - CookieKey.Lifetime - TimeSpan.FromDays(400))!;
+        using var board = Board(cluster);
+        board.GetRequiredService<KeyRingRepository>().Replace([(Guid.NewGuid(), expired.ToString())]);
+        var cookies = board.GetRequiredService<IDataProtectionProvider>().CreateProtector("cookies");
+        Assert.True(Assert.Single(board.GetRequiredService<IKeyManager>().GetAllKeys()).ExpirationDate < DateTimeOffset.UtcNow);
+        Assert.Equal("Ann", cookies.Unprotect(cookies.Protect("Ann")));
+    }
+
     private static bool Opens(IDataProtector protector, string text)
     {
         try

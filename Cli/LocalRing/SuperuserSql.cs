@@ -28,7 +28,11 @@ public static class SuperuserSql
     /// <returns>The result of each statement that has rows.</returns>
     /// <exception cref="DatabaseUnavailableException">The server does not answer.</exception>
     /// <exception cref="System.Data.Common.DbException">The server refused the login or a statement.</exception>
-    public static async Task<IReadOnlyList<SqlResult>> RunAsync(Database server, string sql, CancellationToken cancel) =>
+    public static Task<IReadOnlyList<SqlResult>> RunAsync(Database server, string sql, CancellationToken cancel) =>
+        RunAsync(server, sql, Deadline, cancel);
+
+    /// <summary>The same with another deadline.</summary>
+    public static async Task<IReadOnlyList<SqlResult>> RunAsync(Database server, string sql, TimeSpan deadline, CancellationToken cancel) =>
         await server.RunAsync(
             connection =>
             {
@@ -43,7 +47,7 @@ public static class SuperuserSql
                 } while (reader.NextResult());
                 return results;
             },
-            Deadline,
+            deadline,
             cancel
         );
 }

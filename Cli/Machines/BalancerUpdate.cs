@@ -49,6 +49,14 @@ internal static class BalancerUpdate
         await MachineDns.ApplyAsync(changes, repairs: false, cancel);
     }
 
+    /// <summary>Reloads HAProxy with its members, unless it is stopped. The caller has the turn.</summary>
+    public static async Task ReloadAsync(MachineChanges changes, CancellationToken cancel)
+    {
+        await KeepMembersAsync(changes);
+        Services.MarkOutdated(Installation.BalancerService);
+        await Services.ReloadIfOutdatedAsync(Installation.BalancerService, cancel);
+    }
+
     /// <summary>Saves the members of a running HAProxy for its reload. The daemon does this too, but it is stopped during an upgrade, and
     /// that of an earlier release saves none.</summary>
     public static async Task KeepMembersAsync(MachineChanges changes)

@@ -93,10 +93,7 @@ internal sealed record Inviter(string Host, JoinCode Code)
     /// <exception cref="SettingsException">The member does not answer, belongs to another ring, or has another time.</exception>
     public async Task<Introduction> IntroductionAsync(string daemon, CancellationToken cancel)
     {
-#pragma warning disable CA5359 // The answer is verified below.
-        var any = new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = (_, _, _, _) => true };
-#pragma warning restore CA5359
-        var introduction = await CallAsync<Introduction>(any, new(HttpMethod.Get, $"{daemon}/v1/introduction"), cancel);
+        var introduction = await UnverifiedIntroductionAsync(Host, daemon, cancel);
         if (AuthorityIn(introduction.Authority ?? "") is not { } authority)
             throw new SettingsException(
                 $"{Host} does not belong to the ring for which this code was made. The code was not sent. Check the address and the code."
@@ -122,7 +119,7 @@ internal sealed record Inviter(string Host, JoinCode Code)
         var trust = ClusterTls.Trust(null);
         trust.CertificateChainPolicy!.CustomTrustStore.Add(authority);
         var body = JsonContent.Create(new EnrollmentRequest(Code.Proof, own, dryRun, WishedName));
-        return await CallAsync<Enrollment>(trust, new(HttpMethod.Post, $"{daemon}/v1/enroll") { Content = body }, cancel);
+        return await CallAsync<Enrollment>(Host, trust, new(HttpMethod.Post, $"{daemon}/v1/enroll") { Content = body }, cancel);
     }
 
     /// <summary>The certificate that the code names, without anything else that is in the text; null if it is another one.</summary>
@@ -139,7 +136,33 @@ internal sealed record Inviter(string Host, JoinCode Code)
         }
     }
 
-    private async Task<T> CallAsync<T>(SslClientAuthenticationOptions tls, HttpRequestMessage request, CancellationToken cancel)
+    /// <summary>What a daemon calls its authority (PEM); null if it does not answer. The caller must verify it.</summary>
+    public static async Task<string?> UnverifiedAuthorityAsync(string daemon, CancellationToken cancel)
+    {
+        try
+        {
+            return (await UnverifiedIntroductionAsync(daemon, daemon, cancel)).Authority;
+        }
+        catch (SettingsException)
+        {
+            return null;
+        }
+    }
+
+    private static Task<Introduction> UnverifiedIntroductionAsync(string host, string daemon, CancellationToken cancel)
+    {
+#pragma warning disable CA5359 // No secret is sent, and the callers verify the answer.
+        var any = new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = (_, _, _, _) => true };
+#pragma warning restore CA5359
+        return CallAsync<Introduction>(host, any, new(HttpMethod.Get, $"{daemon}/v1/introduction"), cancel);
+    }
+
+    private static async Task<T> CallAsync<T>(
+        string host,
+        SslClientAuthenticationOptions tls,
+        HttpRequestMessage request,
+        CancellationToken cancel
+    )
     {
         var handler = new SocketsHttpHandler
         {
@@ -155,13 +178,13 @@ internal sealed record Inviter(string Host, JoinCode Code)
             var answer = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancel)) as JsonObject ?? throw new JsonException();
             return response.IsSuccessStatusCode
                 ? answer.Read<T>()
-                : throw new SettingsException(answer["detail"]?.ToString() ?? $"{Host} answered with HTTP {(int)response.StatusCode}.");
+                : throw new SettingsException(answer["detail"]?.ToString() ?? $"{host} answered with HTTP {(int)response.StatusCode}.");
         }
         catch (Exception e)
             when (e is HttpRequestException or JsonException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             throw new SettingsException(
-                $"The daemon on {Host} cannot be used: {e.GetBaseException().Message.TrimEnd('.')}. "
+                $"The daemon on {host} cannot be used: {e.GetBaseException().Message.TrimEnd('.')}. "
                     + $"Check the address, and that its firewall allows TCP port {request.RequestUri!.Port} from this machine.",
                 e
             );

@@ -18,11 +18,13 @@ internal static class MachineBalancer
     private static string NodePem => Installation.SettingsFolder + "/balancer-node.pem";
     private static string ProxiesFile => Installation.SettingsFolder + "/trusted-proxies";
 
+    /// <summary>Whether HAProxy uses <see cref="PublicPem"/>.</summary>
+    public static bool EndsTls =>
+        File.Exists(Configuration) && File.ReadAllText(Configuration).Contains(HaproxyProcess.Quoted(PublicPem), StringComparison.Ordinal);
+
     public static async Task ApplyAsync(MachinePlan plan, MachineChanges changes)
     {
-        // In a dry run, a missing certificate was not created.
-        string[] node = [NodeCertificate.FileOf(plan), NodeCertificate.KeyFileOf(plan)];
-        await WriteAsync(NodePem, string.Concat(node.Where(File.Exists).Select(File.ReadAllText)));
+        await WriteNodeCertificateAsync(plan.Name, changes);
         if (plan.Certificate is { } certificate)
             await WriteAsync(PublicPem, certificate.Pem);
         await WriteProxiesAsync(InstalledNode.WithRingSettings(), changes);
@@ -31,6 +33,15 @@ internal static class MachineBalancer
 
         Task WriteAsync(string path, string text) =>
             changes.WriteAsync(path, text, MachineChanges.BalancerUser, Installation.BalancerService);
+    }
+
+    /// <summary>Writes the node's certificate and its key into one file. HAProxy reads it at its next reload.</summary>
+    public static Task WriteNodeCertificateAsync(string node, MachineChanges changes)
+    {
+        // In a dry run, a missing certificate was not created.
+        string[] files = [$"{Installation.SettingsFolder}/{node}.crt", $"{Installation.SettingsFolder}/{node}.key"];
+        var pem = string.Concat(files.Where(File.Exists).Select(File.ReadAllText));
+        return changes.WriteAsync(NodePem, pem, MachineChanges.BalancerUser, Installation.BalancerService);
     }
 
     /// <summary>Writes the networks from which HAProxy accepts the addresses of users. It reads them at its next reload.</summary>

@@ -25,6 +25,8 @@ internal static class MachineWipe
         "connect-install.service",
         "connect-renew.service",
         "connect-settings.service",
+        "connect-upkeep.service",
+        "connect-files.service",
         $"{Installation.FloatingAddressService}.service",
         .. Services.Supervised.Reverse().Select(service => $"{service}.service"),
     ];

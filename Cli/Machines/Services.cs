@@ -21,8 +21,16 @@ internal static class Services
     /// <inheritdoc cref="Installation.RunFolder"/>
     public static string RunFolder => Installation.RunFolder;
 
-    /// <summary>The units that wait for requests of the daemon.</summary>
-    private static readonly string[] Watches = ["connect-renew.path", "connect-install.path", "connect-settings.path"];
+    /// <summary>The units that wait for requests of the daemon, or for their time.</summary>
+    private static readonly string[] Watches =
+    [
+        "connect-renew.path",
+        "connect-install.path",
+        "connect-settings.path",
+        "connect-upkeep.path",
+        "connect-upkeep.timer",
+        "connect-files.timer",
+    ];
 
     /// <summary>The last sentence of an error of the set-up.</summary>
     public static string TryAgain =>

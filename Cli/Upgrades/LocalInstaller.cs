@@ -94,6 +94,9 @@ internal sealed class LocalInstaller(RingFolder folder) : INodeInstaller
         File.Delete(trial);
     }
 
+    /// <summary>Stops a node, and starts it with the same programs.</summary>
+    public Task RestartAsync(string node, CancellationToken cancel) => SwitchAsync(node, folder.Node(node).Release, cancel);
+
     /// <param name="version">Null for the programs of this command.</param>
     private async Task SwitchAsync(string node, string? version, CancellationToken cancel)
     {

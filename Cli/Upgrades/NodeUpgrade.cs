@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json.Nodes;
 using Connect.Node;
 using Connect.Node.Ring;
 
@@ -8,9 +7,6 @@ namespace Connect.Cli.Upgrades;
 /// <summary>Changes the version of one node: drain, install, verify, keep.</summary>
 internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInstaller installer, UpgradeLease lease, IRingProgress progress)
 {
-    /// <summary>The time for requests that a load balancer has already sent to the node. A write takes at most 2 s.</summary>
-    private static readonly TimeSpan LastRequests = TimeSpan.FromSeconds(2);
-
     /// <summary>A new version must serve this long without a problem. Boards write a heartbeat about once a second.</summary>
     private static readonly TimeSpan Observation = TimeSpan.FromSeconds(5);
 
@@ -22,6 +18,8 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
         Timeout = TimeSpan.FromSeconds(30),
     };
 
+    private readonly NodeDrain _drain = new(name, members, lease, progress);
+
     private CancellationToken Cancel => lease.Held;
 
     /// <summary>A rollback must also work while other nodes have problems, because the new version can be their cause.</summary>
@@ -30,7 +28,7 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
     /// <exception cref="UpgradeException">A step failed. <see cref="RestoreAsync"/> must follow.</exception>
     public async Task RunAsync(string from, string to)
     {
-        await DrainAsync();
+        await _drain.BeginAsync();
         var before = IsRollback ? null : await members.ReportsAsync(Cancel);
         progress.Doing($"Installing {to} on {name}");
         await installer.InstallAsync(name, to, Cancel);
@@ -39,7 +37,7 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
         if (before is not null)
             await UntilAsync(async () => RestrictionCheck.Fault(name, before, await members.ReportsAsync(Cancel)));
         progress.Doing($"Verifying {name}");
-        await UntilAsync(EndMaintenanceAsync);
+        await UntilAsync(_drain.EndMaintenanceAsync);
         long? since = null;
         await UntilAsync(async () =>
         {
@@ -62,37 +60,7 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
             await DrainIfPossibleAsync();
             await installer.UndoAsync(name, Cancel);
         }
-        await lease.SaveAsync(lease.Journal with { Diverts = false });
-        await members.UntilAsync(EndMaintenanceAsync, Cancel);
-        await members.UntilAsync(async () => ServiceRules.Serves(await members.StatusesAsync(Cancel), name), Cancel);
-        await lease.SaveAsync(lease.Journal with { Node = null }, (name, $"{name} was put back into service after an unfinished step"));
-    }
-
-    /// <summary>Maintenance refuses posts before load balancers have noticed it. So the traffic is diverted first.</summary>
-    private async Task DrainAsync()
-    {
-        progress.Doing($"Draining {name}");
-        var isAlone = members.Names.Count == 1;
-        if (!isAlone)
-            await members.UntilAsync(
-                async () => ServiceRules.IsReplaceable(await members.StatusesAsync(Cancel), members.Names, name),
-                Cancel
-            );
-        await members.UntilAsync(
-            async () =>
-            {
-                // Another node must know it too, because this one may not start again.
-                var stored = await lease.SaveAsync(lease.Journal with { Node = name, Diverts = !isAlone });
-                return stored.Contains(name) && (isAlone || stored.Count > 1) ? null : "the daemons do not store the journal";
-            },
-            Cancel
-        );
-        if (isAlone)
-            return;
-        await members.UntilAsync(async () => ServiceRules.IsDiverted(await members.StatusesAsync(Cancel), name), Cancel);
-        await Task.Delay(LastRequests, Cancel);
-        await members.UntilAsync(() => MaintenanceAsync(on: true), Cancel);
-        await lease.SaveAsync(lease.Journal with { Diverts = false });
+        await _drain.EndAsync($"{name} was put back into service after an unfinished step");
     }
 
     /// <summary>A broken version may be unable to drain. Its database server still keeps all posts.</summary>
@@ -101,7 +69,7 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
         try
         {
             if ((await NodeAsync()).State == NodeState.Alive)
-                await DrainAsync();
+                await _drain.BeginAsync();
         }
         catch (Exception e) when (e is UpgradeException || UpgradeMembers.IsSilence(e))
         {
@@ -135,13 +103,4 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
 
     private async Task<NodeReport> NodeAsync() =>
         (await members.Daemon(name).GetAsync("/v1/node?position=false", Cancel)).Read<NodeReport>();
-
-    private Task<string?> EndMaintenanceAsync() => MaintenanceAsync(on: false);
-
-    private async Task<string?> MaintenanceAsync(bool on)
-    {
-        var body = new JsonObject { ["on"] = on, ["dryRun"] = false };
-        var answer = (await members.Daemon(name).PostAsync("/v1/maintenance", body, Cancel)).Read<OperatorAnswer>();
-        return answer.Done ? null : answer.Message;
-    }
 }

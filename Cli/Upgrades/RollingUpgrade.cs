@@ -59,7 +59,8 @@ internal sealed class RollingUpgrade(UpgradeMembers members, INodeInstaller inst
         }
     }
 
-    private static UpgradeJournal NewestJournal(IReadOnlyList<UpgradeReport> nodes) =>
+    /// <exception cref="UpgradeException">Another command holds the lease.</exception>
+    public static UpgradeJournal NewestJournal(IReadOnlyList<UpgradeReport> nodes) =>
         nodes.Select(node => node.HeldBy).FirstOrDefault(name => name is not null) is { } holder
             ? throw new UpgradeException(
                 $"An upgrade by {holder} is running. If it was killed, try again in {LeaseRequest.Lifetime.TotalSeconds:0} s."

@@ -1,15 +1,19 @@
 using System.CommandLine;
 using Connect.Cli.Output;
+using Connect.Cli.Targets;
+using Connect.Cli.Upgrades;
+using Connect.Node;
+using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.RingDaemon.Membership.Wire;
 
 namespace Connect.Cli.Verbs;
 
-/// <summary><c>tls init</c> and <c>tls issue</c>: create the certificates of a cluster. They need no daemon.</summary>
+/// <summary><c>tls init</c>, <c>tls issue</c> and <c>tls renew</c>: create the certificates of a cluster.</summary>
 internal static class TlsVerb
 {
     public static Command Create() =>
-        new("tls", "Create the cluster's own TLS certificates, for rings on several machines.") { Init(), Issue() };
+        new("tls", "Create the cluster's own TLS certificates, for rings on several machines.") { Init(), Issue(), Renew() };
 
     private static Command Init()
     {
@@ -83,6 +87,60 @@ internal static class TlsVerb
             return ExitCodes.Done;
         });
         return command;
+    }
+
+    private static Command Renew()
+    {
+        var folder = new Option<string?>("--folder")
+        {
+            Description = "Only renew ca.crt in this folder, for nodes that were set up by hand",
+            HelpName = "DIR",
+        };
+        var (data, dryRun, json) = (ForegroundOption.Create(), RingTargetOptions.DryRunOption(), RingTargetOptions.JsonOption());
+        var command = new Command("renew", "Renew the certificate authority on all nodes for ten years. Its key stays. Nothing restarts.")
+        {
+            folder,
+            data,
+            dryRun,
+            json,
+        };
+        Examples.Add(command, ("./connect tls renew", "on any machine of the ring, when status says that the authority expires"));
+        command.SetAction(
+            async (parse, cancel) =>
+            {
+                if (parse.GetValue(folder) is not null && parse.GetValue(data) is not null)
+                    throw new UsageException("--folder and --data cannot be used together.");
+                var (isDry, streams) = (parse.GetValue(dryRun), parse.InvocationConfiguration);
+                var answer = parse.GetValue(folder) is { } named
+                    ? RenewInFolder(Path.GetFullPath(named), isDry)
+                    : await RenewInRingAsync(streams.Error, isDry, cancel);
+                if (parse.GetValue(json))
+                    Terminal.WriteJson(streams.Output, DaemonJson.Write(answer));
+                else
+                    OperatorAction.Write(streams.Output, answer, isDry);
+                return answer.Done || isDry ? ExitCodes.Done : ExitCodes.Failed;
+            }
+        );
+        return command;
+    }
+
+    private static OperatorAnswer RenewInFolder(string folder, bool dryRun)
+    {
+        var authority = new CertificateAuthority(folder, TimeProvider.System);
+        string[] steps = [$"replace {authority.CertificateFile}"];
+        if (dryRun)
+            return new(false, "Nothing was changed.", steps);
+        var end = authority.Renew();
+        return new(true, $"{authority.CertificateFile} is valid until {end.UtcDateTime:yyyy-MM-dd}.", steps)
+        {
+            Remaining = ["Install it on every node, with a new certificate for the node (docs/runbook/certificates.md)."],
+        };
+    }
+
+    private static Task<OperatorAnswer> RenewInRingAsync(TextWriter messages, bool dryRun, CancellationToken cancel)
+    {
+        var ring = InstalledNode.Connect(messages);
+        return ProgressDisplay.RunAsync(messages, progress => new AuthorityRenewal(ring, progress).RunAsync(dryRun, cancel));
     }
 
     private static Option<string> Folder() =>

@@ -27,10 +27,14 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
     /// <summary>The deadline of an operator action. 70 s, longer than the daemon waits for its completion.</summary>
     public static readonly TimeSpan ActionDeadline = TimeSpan.FromSeconds(70);
 
-    /// <summary>Callers with the same settings share an HTTP client and its connections.</summary>
-    private static readonly ConcurrentDictionary<(bool IsBoard, string? CaFile), HttpClient> Clients = new();
+    /// <summary>Callers with the same settings share an HTTP client and its connections. A renewed authority gets a new one.</summary>
+    private static readonly ConcurrentDictionary<(bool IsBoard, string? CaFile, DateTime Written), HttpClient> Clients = new();
 
-    private HttpClient Http => Clients.GetOrAdd((IsBoard, caFile), key => Connect(key.IsBoard ? new() : ClusterTls.Trust(key.CaFile)));
+    private HttpClient Http =>
+        Clients.GetOrAdd(
+            (IsBoard, caFile, string.IsNullOrEmpty(caFile) ? default : File.GetLastWriteTimeUtc(caFile)),
+            key => Connect(key.IsBoard ? new() : ClusterTls.Trust(key.CaFile))
+        );
 
     /// <summary>True for the API of a board. Its certificate is for users, so the authorities of this system are trusted.</summary>
     public bool IsBoard { get; init; }

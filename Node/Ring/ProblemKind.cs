@@ -44,6 +44,7 @@ public sealed class ProblemKind
         RowsNotInLogs = Add("the binary logs have no lost rows", "rows-deleted"),
         MixedServers = Add("the database servers have different versions", "server-versions"),
         OldSystemTables = Add("its system tables are not upgraded", "server-versions"),
+        ReplacedPrograms = Add("runs programs that were replaced", "replaced-programs"),
         TablesDiffer = Add(TableDifferences.Problem, "tables-differ"),
         TableSwapped = Add("a table was replaced", "tables-differ"),
         WrongSetting = Add(RingProblem.WrongSetting, "wrong-setting"),

@@ -180,6 +180,12 @@ public sealed partial class RingCommands
             : $"create a new one with './connect tls issue {node} --host {string.Join(" --host ", hosts)} --folder CA_FOLDER' "
                 + "and install it";
 
+    /// <summary>What renews the certificate authority of the whole ring.</summary>
+    public string RenewAuthority(string node) =>
+        IsInstalled
+            ? VerbOn(node, "tls renew")
+            : "renew it with './connect tls renew --folder CA_FOLDER' and install ca.crt on all nodes";
+
     /// <summary>The command that runs a statement as the superuser of a node's database server.</summary>
     public string Sql(string node, string statement) =>
         _machines switch

@@ -20,6 +20,11 @@ public sealed record UpgradeReport(string Name, string Version, UpgradeJournal J
     /// <summary>Whether it is a node of <c>connect run</c>, whose programs only the operator can replace.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsForeground { get; init; }
+
+    /// <summary>Changes with each start of its daemon. Null if the daemon cannot have the node restarted or its authority renewed: in a
+    /// local ring, on a node that was set up by hand, and from earlier releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? StartId { get; init; }
 }
 
 /// <summary>The progress of an upgrade. Every daemon stores it, so that any machine can continue after an interruption.</summary>

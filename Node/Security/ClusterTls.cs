@@ -13,7 +13,7 @@ public static class ClusterTls
     /// <param name="caFile">The authority's certificate (PEM). With null or an empty text, no certificate is accepted and only plain HTTP
     /// works.</param>
     /// <param name="time">Decides whether a certificate is valid now, instead of the machine's clock. A node whose clock has jumped must
-    /// still reach the members.</param>
+    /// still reach the members. With it, the options also follow a renewal of the authority in its file.</param>
     /// <exception cref="SettingsException">The file contains no certificate.</exception>
     public static SslClientAuthenticationOptions Trust(string? caFile, TimeProvider? time = null)
     {
@@ -23,7 +23,9 @@ public static class ClusterTls
         return new()
         {
             CertificateChainPolicy = policy,
-            RemoteCertificateValidationCallback = time is null ? null : (_, _, chain, errors) => IsValid(chain, errors, time.GetUtcNow()),
+            RemoteCertificateValidationCallback = time is null
+                ? null
+                : (_, _, chain, errors) => IsValid(chain, errors, time.GetUtcNow(), caFile),
         };
     }
 
@@ -51,7 +53,7 @@ public static class ClusterTls
             );
     }
 
-    private static bool IsValid(X509Chain? chain, SslPolicyErrors errors, DateTimeOffset now) =>
+    private static bool IsValid(X509Chain? chain, SslPolicyErrors errors, DateTimeOffset now, string? caFile) =>
         chain is { ChainElements.Count: > 0 }
         && (
             errors == SslPolicyErrors.None
@@ -60,7 +62,26 @@ public static class ClusterTls
                 && chain.ChainStatus.Select(s => s.Status).Distinct().ToArray() is [X509ChainStatusFlags.NotTimeValid]
             )
         )
-        && chain.ChainElements.All(e => e.Certificate.NotBefore <= now && now <= e.Certificate.NotAfter);
+        && chain.ChainElements.All(e => IsValidAt(e.Certificate, now) || IsRenewed(e.Certificate, now, caFile));
+
+    private static bool IsValidAt(X509Certificate2 certificate, DateTimeOffset now) =>
+        certificate.NotBefore <= now && now <= certificate.NotAfter;
+
+    /// <summary>A program can run for longer than the authority that it has read at its start.</summary>
+    private static bool IsRenewed(X509Certificate2 expired, DateTimeOffset now, string? caFile)
+    {
+        if (string.IsNullOrEmpty(caFile))
+            return false;
+        try
+        {
+            using var authority = Read(caFile, () => X509Certificate2.CreateFromPem(File.ReadAllText(caFile)));
+            return CertificateAuthority.HaveSameNameAndKey(authority, expired) && IsValidAt(authority, now);
+        }
+        catch (SettingsException)
+        {
+            return false;
+        }
+    }
 
     private static X509Certificate2 Read(string file, Func<X509Certificate2> read)
     {

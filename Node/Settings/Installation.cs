@@ -62,6 +62,15 @@ public static class Installation
     /// <summary>The daemon writes this file to have <c>connect settings apply</c> run.</summary>
     public static string BalancerRequest => StateFolder + "/balancer.request";
 
+    /// <summary>The daemon writes this file to have the node's programs restarted, for <c>connect restart</c>.</summary>
+    public static string RestartRequest => StateFolder + "/restart-node.request";
+
+    /// <summary>The daemon writes this file if another member has a renewed authority, for <c>connect tls renew</c>.</summary>
+    public static string AuthorityRequest => StateFolder + "/authority.request";
+
+    /// <summary>What <c>config/list-replaced</c> has found last.</summary>
+    public static string ReplacedList => InHome("run/replaced-programs") ?? "/run/connect-replaced-programs";
+
     /// <summary>The public keys (<c>*.pem</c>) whose releases this machine installs. Only the operator puts keys here.</summary>
     public static string ReleaseKeysFolder => SettingsFolder + "/release-keys";
 

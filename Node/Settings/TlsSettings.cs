@@ -8,8 +8,8 @@ public sealed class TlsSettings
     /// <summary>The authority's certificate. Only certificates that it signed for the called address are accepted.</summary>
     public string Ca { get; set; } = "";
 
-    /// <summary>This node's certificate, for the hosts of <c>daemon:url</c> and <c>database:host</c>. It is read when the daemon
-    /// starts.</summary>
+    /// <summary>This node's certificate, for the hosts of <c>daemon:url</c> and <c>database:host</c>. The daemon reads it again
+    /// when it changes.</summary>
     public string Certificate { get; set; } = "";
 
     /// <summary>The certificate's private key. Only its owner may read it.</summary>

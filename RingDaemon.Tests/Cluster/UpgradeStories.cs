@@ -68,6 +68,34 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
         await users.VerifyAsync(output);
     }
 
+    [Fact]
+    public async Task A_killed_restart_is_finished_by_the_next_one_without_a_failed_request()
+    {
+        await using var users = await Users.StartAsync(ring, PostsPerSecond);
+        List<ProcessIdentity?> Servers() => [.. ring.Names.Select(name => ring.Local.Folder.Node(name).Process(NodePart.Mysql).Running)];
+        var before = Servers();
+        string[] arguments = [Programs.Find().Cli, "restart", "--data", ring.Folder];
+        using (var process = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardError = true })!)
+        {
+            try
+            {
+                await ReadUntilAsync(process, "Waiting for n1 to serve", output);
+            }
+            finally
+            {
+                process.Kill();
+            }
+        }
+        await Eventually.IsTrueAsync(async () => (await ReportAsync("n2")).HeldBy is null, deadline: Deadline);
+        await Eventually.IsTrueAsync(async () => (await ReportAsync("n1")).HeldBy is null, deadline: Deadline);
+
+        using var text = new StringWriter();
+        Assert.Equal(ExitCodes.Usage, await CommandLine.RunAsync([.. arguments[1..], "n9"], text, text));
+        Assert.True(await CommandLine.RunAsync([.. arguments[1..], "n3"], text, text) == ExitCodes.Done, $"{text}");
+        Assert.Equal([false, true, false, true], Servers().Zip(before, (now, then) => now == then));
+        await users.VerifyAsync(output);
+    }
+
     /// <summary>Starts an upgrade, checks that it keeps a second one out, and kills it when it prints a step.</summary>
     private async Task KillUpgradeAtAsync(string step, string release)
     {

@@ -55,6 +55,7 @@ public sealed class ComposeFileTests : IDisposable
             """;
         var nodes = await ServicesAsync(file, Text.ReplaceLineEndings("\r\n"), "COMPOSE_FILE=compose.three.yaml");
         Assert.Equal(["node1", "node2", "node3"], nodes.Select(node => SourceOf(node.Value!, "/data")));
+        Assert.All(nodes, node => Assert.Equal("10m", $"{node.Value!["logging"]!["options"]!["max-size"]}"));
         Assert.All(nodes, node => Assert.Equal("backups", SourceOf(node.Value!, "/backups")));
         foreach (var settings in nodes.Select(node => SettingsOf(node.Value!)))
         {

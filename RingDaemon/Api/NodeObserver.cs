@@ -38,7 +38,7 @@ public sealed class NodeObserver(
         }
         var report = DaemonReports.Node(settings.Name, membership.Current, agent.Report, own, join, position);
         if (report.Serving && upgrade.Diverts)
-            report = report with { Serving = false, Why = "it is about to be upgraded" };
+            report = report with { Serving = false, Why = "it is about to be upgraded or restarted" };
         if (report.Serving && lifetime.ApplicationStopping.IsCancellationRequested)
             report = report with { Serving = false, Why = "its daemon is stopping" };
         report = await findings.AddToAsync(report with { Minority = settings.Minority, Purged = own.Logs?.Purged.Count }, cancel);

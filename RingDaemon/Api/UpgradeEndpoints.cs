@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.RingDaemon.Api;
 
-/// <summary>The calls of <c>connect upgrade</c>.</summary>
+/// <summary>The calls of <c>connect upgrade</c>, <c>connect restart</c> and <c>connect tls renew</c>.</summary>
 internal static class UpgradeEndpoints
 {
     private const int IdLength = 32;
@@ -15,6 +15,7 @@ internal static class UpgradeEndpoints
     public static void MapUpgrades(this RouteGroupBuilder v1)
     {
         var version = ReleaseVersion.Current;
+        var startId = Guid.NewGuid().ToString("N");
         v1.MapGet(
             "/upgrade",
             async (NodeSettings settings, UpgradeLock held, RingSettingsKeeper ring, bool? restrictions, CancellationToken cancel) =>
@@ -29,12 +30,35 @@ internal static class UpgradeEndpoints
                     Restrictions = restrictions == true ? await RestrictionReader.KindsAsync(settings, ring.Current, cancel) : null,
                     SchemaStep = BoardSchema.Steps.Count,
                     IsForeground = Installation.IsForeground,
+                    StartId = HasUpkeep(settings) ? startId : null,
                 }
         );
         v1.MapPost("/upgrade/lease", HoldAsync);
         v1.MapPost("/upgrade/file", ReceiveAsync).WithMetadata(new RequestSizeLimitAttribute(InstallerRequest.MaxFileBytes));
         v1.MapPost("/upgrade/installer", Ask);
+        v1.MapPost("/upgrade/restart", Restart);
+        v1.MapPost("/upgrade/authority", (NodeSettings settings, IAudit audit) =>
+            AskUpkeep(Installation.AuthorityRequest, "fetch the renewed certificate authority", settings, audit)
+        );
     }
+
+    private static IResult Restart(NodeSettings settings, UpgradeLock held, IAudit audit) =>
+        held.HeldBy is not null && held.Journal.Node == settings.Name
+            ? AskUpkeep(Installation.RestartRequest, "restart the node's programs", settings, audit)
+            : Results.Problem($"It is not the turn of {settings.Name}. Use connect restart.", statusCode: 409);
+
+    /// <summary>Only root or <c>connect run</c> can do these things. The file has no content, so the daemon cannot influence how.</summary>
+    private static IResult AskUpkeep(string request, string action, NodeSettings settings, IAudit audit)
+    {
+        if (!HasUpkeep(settings))
+            return Results.Problem($"{settings.Name} was not set up by connect init, join or run.", statusCode: 409);
+        File.WriteAllText(request, "");
+        audit.Add(action, Requester.Reason, "accepted");
+        return Results.Ok(new { });
+    }
+
+    private static bool HasUpkeep(NodeSettings settings) =>
+        (Installation.HasThisProgram || Installation.IsForeground) && settings.SettingsFile == Installation.SettingsFile;
 
     private static async Task<IResult> HoldAsync(
         UpgradeLock held,

@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Audit;
 
 namespace Connect.RingDaemon.Checks;
 
@@ -17,15 +18,27 @@ public sealed class CertificateCheck(NodeSettings settings, Func<CancellationTok
     /// <summary>Enough time to renew a certificate at the next maintenance.</summary>
     public static readonly TimeSpan WarnBefore = TimeSpan.FromDays(30);
 
+    /// <summary>Only a person renews the authority, and an owner may not look for a year.</summary>
+    public static readonly TimeSpan AuthorityWarnBefore = TimeSpan.FromDays(365);
+
     /// <summary>Enough time to renew it on a working day.</summary>
     public static readonly TimeSpan UrgentBefore = TimeSpan.FromDays(7);
 
     /// <summary>Like <c>Feb 22 14:18:46 2029 GMT</c>.</summary>
     private const string ServerDate = "MMM d HH:mm:ss yyyy 'GMT'";
 
-    private volatile (string What, DateTimeOffset? Expires, string Fix)[] _certificates = [];
+    private const string Authority = "certificate authority";
 
-    public TimeSpan Every => TimeSpan.FromHours(1);
+    /// <summary>Asking the database server needs a new connection, so it is asked rarely while its answer is far from a finding.</summary>
+    private static readonly TimeSpan AskServerEvery = TimeSpan.FromHours(1);
+
+    private volatile (string What, DateTimeOffset? Expires, string Fix)[] _certificates = [];
+    private (long At, DateTimeOffset? Expires)? _ofServer;
+
+    public TimeSpan Every => TimeSpan.FromSeconds(10);
+
+    /// <summary>Gets an entry for each certificate that was renewed while the daemon runs.</summary>
+    public IAudit? Audit { get; init; }
 
     /// <summary>By the current time, so that a finding ends when a wrong clock is corrected.</summary>
     public CheckResult Findings
@@ -41,18 +54,25 @@ public sealed class CertificateCheck(NodeSettings settings, Func<CancellationTok
     {
         var hosts = new[] { new Uri(settings.Daemon.Url).IdnHost, settings.Database.Host, settings.LocalHost }.Distinct();
         var issue = RingCommands.Of(settings).RenewCertificate(settings.Name, hosts);
+        if (_ofServer is not { } known || time.GetElapsedTime(known.At) > AskServerEvery || known.Expires - time.GetUtcNow() <= WarnBefore)
+            _ofServer = (time.GetTimestamp(), await DatabaseExpiryAsync(cancel));
+        var before = _certificates;
         _certificates =
         [
-            ("certificate authority", ExpiryOf(settings.Tls.Ca), "create a new authority and new certificates for all nodes"),
+            (Authority, ExpiryOf(settings.Tls.Ca), RingCommands.Of(settings).RenewAuthority(settings.Name)),
             ("daemon's certificate", ExpiryOf(settings.Tls.Certificate), issue),
-            ("database server's certificate", await DatabaseExpiryAsync(cancel), issue),
+            ("database server's certificate", _ofServer.Value.Expires, issue),
         ];
+        foreach (var (old, now) in before.Zip(_certificates).Where(pair => pair.Second.Expires > pair.First.Expires))
+            Audit?.Add($"use the renewed {now.What}", $"the old one ends {Day(old.Expires)}", $"it is valid until {Day(now.Expires)}");
         return Findings;
+
+        static string Day(DateTimeOffset? end) => $"{end?.UtcDateTime:yyyy-MM-dd}";
     }
 
     private CheckResult Judge(string what, DateTimeOffset? expires, string fix)
     {
-        if (expires is not { } end || end - time.GetUtcNow() is var left && left > WarnBefore)
+        if (expires is not { } end || end - time.GetUtcNow() is var left && left > (what == Authority ? AuthorityWarnBefore : WarnBefore))
             return CheckResult.Passed;
         var problem = new RingProblem(
             settings.Name,

@@ -48,11 +48,14 @@ internal static class NodeCheckServices
             {
                 Server = ConnectionTo(settings, accounts),
             })
-            .AddSingleton<INodeCheck>(_ => new CertificateCheck(
+            .AddSingleton<INodeCheck>(p => new CertificateCheck(
                 settings,
                 cancel => DatabaseCertificateAsync(settings, accounts, cancel),
                 settings.Clock
-            ))
+            )
+            {
+                Audit = p.GetRequiredService<IAudit>(),
+            })
             .AddSingleton<INodeCheck>(_ => new DiskCheck(settings, settings.Clock))
             .AddSingleton<INodeCheck, OtherZoneCheck>()
             .AddSingleton<INodeCheck, OtherBoardCheck>()
@@ -71,7 +74,11 @@ internal static class NodeCheckServices
         if (Installation.HasThisProgram && settings.SettingsFile == Installation.SettingsFile)
             services.AddSingleton<INodeCheck, FloatingAddressCheck>();
         if (settings.SettingsFile == Installation.SettingsFile && (Installation.HasThisProgram || Installation.IsForeground))
-            services.AddSingleton<INodeCheck>(_ => new BufferPoolGrowth(settings, ConnectionTo(settings, accounts)));
+            services
+                .AddSingleton<INodeCheck>(_ => new BufferPoolGrowth(settings, ConnectionTo(settings, accounts)))
+                .AddSingleton<INodeCheck, ReplacedProgramsCheck>();
+        if (Environment.GetEnvironmentVariable(RingCommands.FolderVariable) is { Length: > 0 } ring)
+            services.AddSingleton<INodeCheck>(_ => new LocalLogLimits(ring, settings.Name));
         if (settings.Database.SecondSource)
             services
                 .AddSingleton(p => (ISecondSource)p.GetRequiredService<IReplicationServer>())

@@ -25,7 +25,7 @@ public sealed class OldPasswordsCheck(NodeSettings settings, IClusterKeys keys, 
         if (!settings.Database.MembersOnly || settings.Database.MemberTls().Client is null)
             return CheckResult.Passed;
         using var authority = X509Certificate2.CreateFromPem(await File.ReadAllTextAsync(settings.Tls.Ca, cancel));
-        var founded = new DateTimeOffset(authority.NotAfter) - CertificateAuthority.AuthorityLives;
+        var founded = CertificateAuthority.KeyMade(authority);
         const string Reason = "they are older than the cluster's key, so a machine that has left may still log in";
         return AreOld(founded, keys.Current.Keys[0].Made, accounts.Saved.Version)
             ? CheckResult.Warning(new(settings.Name, ProblemKind.OldPasswords, Reason, commands.Verb("password rotate")))

@@ -18,6 +18,8 @@ services:
     restart: unless-stopped
     # The node first hands over its users and its last posts. Then its database server writes its data.
     stop_grace_period: 2m
+    # By default, Docker keeps all output for ever.
+    logging: { driver: json-file, options: { max-size: 10m, max-file: "5" } }
     read_only: true
     cap_drop: [ALL]
     security_opt: [no-new-privileges]

@@ -25,9 +25,6 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
     /// <summary>The time after which a node that is not ready says so again.</summary>
     private static readonly TimeSpan Reminder = TimeSpan.FromMinutes(10);
 
-    /// <summary>One to two hours. Nodes that were created together must not restart together for their new certificates.</summary>
-    private static TimeSpan CertificatePause => TimeSpan.FromHours(1 + Random.Shared.NextDouble());
-
     public void Doing(string what) => output.WriteLine($"{"connect", -8} | {what}");
 
     /// <summary>Returns after the node has stopped.</summary>
@@ -124,12 +121,15 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
         foreach (var warning in setup.Warnings)
             Doing($"Warning: {warning}");
         var duties = new NodeDuties(setup.Plan, this);
+        var upkeep = new NodeUpkeep(this);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         Task[] work =
         [
             RepeatAsync("Renewing the identity", duties.RenewIdentityAsync, () => RequestPause, end.Token),
             RepeatAsync("Updating HAProxy", duties.UpdateBalancerAsync, () => RequestPause, end.Token),
-            RepeatAsync("Renewing certificates", c => duties.RenewCertificatesAsync(supervisor, c), () => CertificatePause, end.Token),
+            RepeatAsync("Renewing certificates", upkeep.RenewCertificatesAsync, () => NodeUpkeep.CertificatePause, end.Token),
+            RepeatAsync("Answering the daemon", upkeep.AnswerRequestsAsync, () => RequestPause, end.Token),
+            RepeatAsync("Watching logs and programs", NodeUpkeep.WatchFilesAsync, () => NodeUpkeep.FilePause, end.Token),
             RepeatAsync("Inviting peers", OfferAsync, () => RequestPause, end.Token),
             ReportAsync(setup.Plan, end.Token),
         ];

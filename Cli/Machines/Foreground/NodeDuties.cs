@@ -77,28 +77,6 @@ internal sealed partial class NodeDuties(MachinePlan plan, IRingProgress progres
         }
     }
 
-    /// <summary>Takes over the operator's renewed certificate, and renews that of the node before it expires. All programs read the
-    /// node's only at their start, so they are restarted then.</summary>
-    public async Task RenewCertificatesAsync(Supervisor supervisor, CancellationToken cancel)
-    {
-        using var turn = MachineSetup.TakeTurn(cancel: cancel);
-        // Another command has stopped the node, and works on its files.
-        if (!await Services.IsActiveAsync(Installation.DaemonService, cancel))
-            return;
-        var changes = new MachineChanges(dryRun: false, progress, cancel);
-        var fault = plan.HasAutomaticCertificate ? null : plan.Certificate?.Fault(plan.PublicUrl);
-        if (fault is not null)
-            progress.Doing($"HAProxy keeps its certificate: {fault}");
-        await NodeCertificate.ApplyAsync(plan, changes);
-        await MachineBalancer.ApplyAsync(fault is null ? plan : plan with { Certificate = null }, changes);
-        if (changes.Outdated.Contains(Installation.DatabaseService))
-        {
-            await supervisor.StopNodeAsync();
-            await Services.StartAsync(plan, changes, cancel);
-        }
-        await Services.ReloadIfOutdatedAsync(Installation.BalancerService, cancel);
-    }
-
     [GeneratedRegex("^(server_id|gtid_domain_id) *=.*$", RegexOptions.Multiline)]
     private static partial Regex IdentityLine();
 }

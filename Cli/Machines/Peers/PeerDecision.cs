@@ -1,3 +1,4 @@
+using Connect.Node.Security;
 using Connect.RingDaemon.Daemon;
 
 namespace Connect.Cli.Machines;
@@ -65,7 +66,7 @@ internal static class PeerDecision
         [
             .. answers
                 .Where(answer => answer.Authority is not null)
-                .GroupBy(answer => answer.Authority, answer => answer.Host)
+                .GroupBy(answer => CertificateAuthority.IdentityOf(answer.Authority!), answer => answer.Host)
                 .Select(hosts => $"one on {string.Join(", ", hosts.Distinct())}"),
         ];
         return boards.Length < 2

@@ -61,7 +61,7 @@ internal sealed class PeerInviting(PeerList list, IRingProgress progress)
             var replies = await calls.AskAsync(now.Others, key, hasBoard: true, cancel);
             PeerAnswer[] answers = [.. replies.Select(reply => reply.Answer).OfType<PeerAnswer>()];
             // If this node was down during a lock-out, the members can tell it only here: they have another cluster key.
-            if (!self.HasSecretEnded && answers.Any(answer => answer.HasSecretEnded && answer.Authority == self.Authority))
+            if (!self.HasSecretEnded && answers.Any(answer => answer.HasSecretEnded && BoardOf(answer) == BoardOf(self)))
                 self = await PostAsync(offer with { Self = offer.Self with { HasSecretEnded = true } }, cancel) ?? self;
             _boards = PeerDecision.DifferentBoards([self, .. answers]);
             // A node without other peers expects nobody.
@@ -73,6 +73,8 @@ internal sealed class PeerInviting(PeerList list, IRingProgress progress)
             _reasons.Report($"No peer can join through this node. {e.Message}");
         }
     }
+
+    private static string BoardOf(PeerAnswer answer) => CertificateAuthority.IdentityOf(answer.Authority ?? "");
 
     /// <returns>What the daemon tells peers; null while it does not run, which the supervisor reports.</returns>
     private static async Task<PeerAnswer?> PostAsync(PeerOffer offer, CancellationToken cancel)

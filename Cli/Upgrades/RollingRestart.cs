@@ -1,0 +1,109 @@
+using System.Text.Json.Nodes;
+using Connect.Cli.Local;
+using Connect.Node;
+using Connect.Node.Ring;
+using Connect.RingDaemon.Replication;
+
+namespace Connect.Cli.Upgrades;
+
+/// <summary>Restarts the programs of one node after the other, with the lease and the drain of an upgrade. It stops at the first
+/// failure.</summary>
+/// <param name="local">The installer of a local ring; null for other rings, whose nodes restart themselves.</param>
+internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? local, IRingProgress progress)
+{
+    /// <summary>A ring that is not healthy at the start gets this long, because a busy node can miss a single check.</summary>
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(15);
+
+    /// <param name="names">The nodes, in the order of their restarts.</param>
+    /// <param name="dryRun">Only checks, and lists the steps.</param>
+    /// <exception cref="UpgradeException">A check or a node failed, or the command was interrupted.</exception>
+    public async Task<OperatorAnswer> RunAsync(IReadOnlyList<string> names, bool dryRun, CancellationToken cancel)
+    {
+        progress.Doing("Checking the ring");
+        var nodes = await members.ReportsAsync(cancel);
+        var journal = RollingUpgrade.NewestJournal(nodes);
+        if (journal.Version is not null)
+            throw new UpgradeException($"An upgrade is unfinished. Nothing was changed. Run first: {members.Commands.Verb("upgrade")}");
+        if (local is null && nodes.FirstOrDefault(node => node.StartId is null && names.Contains(node.Name)) is { } unable)
+            throw new UpgradeException(
+                $"{unable.Name} was set up by hand, or runs a release without this command. Nothing was changed. "
+                    + "Name only the other nodes, and restart its programs yourself."
+            );
+        var interrupted = members.Names.FirstOrDefault(name => name == journal.Node);
+        if (interrupted is null)
+            await RequireHealthAsync(HealthTimeout, cancel);
+        var drain = members.Names.Count == 1 ? "the board is down meanwhile, because there is no other node" : "drained meanwhile";
+        List<string> steps = interrupted is null ? [] : [$"{interrupted}: put it back into service after the interrupted restart"];
+        steps.AddRange(names.Select(name => $"{name}: restart its programs ({drain})"));
+        if (dryRun)
+            return new(false, "All checks have passed. Nothing was changed.", steps);
+        await using var lease = await UpgradeLease.TakeAsync(members, journal, cancel);
+        try
+        {
+            if (interrupted is not null)
+                await new NodeDrain(interrupted, members, lease, progress).EndAsync($"{interrupted} was put back into service");
+            foreach (var name in names)
+            {
+                await RequireHealthAsync(members.Wait, lease.Held);
+                await RestartAsync(name, lease);
+            }
+            await RequireHealthAsync(members.Wait, lease.Held);
+        }
+        catch (OperationCanceledException e) when (lease.Held.IsCancellationRequested)
+        {
+            throw new UpgradeException(lease.Loss ?? $"Interrupted. {Advice(lease.Journal.Node)}".TrimEnd(), e);
+        }
+        return new(true, $"Restarted: {string.Join(", ", names)}. The ring is healthy.", steps);
+    }
+
+    private async Task RestartAsync(string name, UpgradeLease lease)
+    {
+        var drain = new NodeDrain(name, members, lease, progress);
+        try
+        {
+            await drain.BeginAsync();
+            progress.Doing($"Restarting {name}");
+            await (local is null ? AskAsync(name, lease.Held) : local.RestartAsync(name, lease.Held));
+            progress.Doing($"Waiting for {name} to serve");
+            await drain.EndAsync($"{name} was restarted");
+        }
+        catch (Exception e)
+            when (e is UpgradeException or DaemonUnreachableException or DaemonRefusedException or LocalRingException or ToolException)
+        {
+            var why = e.Message.TrimEnd('.');
+            throw new UpgradeException($"The restart of {name} failed: {why}. No further node was restarted. {Advice(name)}", e);
+        }
+    }
+
+    /// <summary>The daemon is stopped before the other programs, and started after them.</summary>
+    private async Task AskAsync(string name, CancellationToken cancel)
+    {
+        var before = (await members.ReportAsync(name, cancel)).StartId;
+        await members.Daemon(name).PostAsync("/v1/upgrade/restart", new JsonObject(), cancel);
+        await members.UntilAsync(
+            async () =>
+                (await members.ReportAsync(name, cancel)).StartId == before
+                    ? "it has not begun. To see why, read the output of connect run there, or run: journalctl -u connect-upkeep"
+                    : null,
+            cancel
+        );
+    }
+
+    private string Advice(string? node) =>
+        node is null ? "" : $"{node} may be out of service. To put it back, run: {members.Commands.Verb($"restart {node}")}";
+
+    private async Task RequireHealthAsync(TimeSpan wait, CancellationToken cancel)
+    {
+        try
+        {
+            await members.UntilAsync(async () => ServiceRules.WholeRing(await members.StatusesAsync(cancel)), cancel, wait);
+        }
+        catch (UpgradeException e)
+        {
+            throw new UpgradeException(
+                $"All nodes must serve before and after each restart, but {e.Message}. See {members.Commands.Verb("status")}",
+                e
+            );
+        }
+    }
+}

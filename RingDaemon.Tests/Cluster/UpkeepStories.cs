@@ -1,0 +1,146 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Connect.Cli.Local;
+using Connect.Cli.Machines;
+using Connect.LoadTests.Harness;
+using Connect.Node.Ring;
+using Connect.Node.Security;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Checks;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Connect.RingDaemon.Tests.Cluster;
+
+/// <summary>Real nodes of <c>connect run</c> grow old.</summary>
+public sealed class UpkeepStories
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_node_renews_its_expired_certificate_and_restarts_nothing()
+    {
+        await using var node = new ForegroundNode();
+        node.Start();
+        await node.ReadyAsync();
+        var programs = ProgramsOf(node);
+
+        var settings = Path.Combine(node.Folder, "settings");
+        new CertificateAuthority(settings, new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-900))).Extend("n1");
+        await node.SaysAsync("The certificate of n1 was renewed");
+
+        Assert.True(EndOf(node, "n1.crt") > DateTimeOffset.UtcNow.AddDays(800));
+        await ServerHasAsync(node, "n1");
+        Assert.Equal(EndOf(node, "n1.crt"), EndOf(node, "balancer-node.pem"));
+        await node.RingAsync(1);
+        await node.ServesAsync();
+        await node.TopicAsync(node.Token);
+        Assert.Equal(programs, ProgramsOf(node));
+    }
+
+    [Theory, Trait("Run", "all"), Trait("Needs", "idle machine")]
+    [InlineData("mariadb")]
+    [InlineData("mysql")]
+    public async Task Three_nodes_outlive_their_certificates_and_their_authority_and_restart_in_turn_after_an_update(string engine)
+    {
+        await using var first = new ForegroundNode();
+        await using var second = new ForegroundNode();
+        await using var third = new ForegroundNode();
+        ForegroundNode[] all = [first, second, third];
+        // A process finds its clock by its working folder. Commands begin in the root, and the node's programs in its folder.
+        string[] folders = ["node", .. all.Select(node => Path.GetFileName(node.Root))];
+        using var clocks = await SteppedClocks.CreateAsync(folders, Cancel);
+        var haproxy = Path.Combine(Directory.CreateDirectory(Path.Combine(first.Root, "bin")).FullName, "haproxy");
+        Task<bool> InstallAsync() => Shell.TryAsync("cp", "--remove-destination", ServerPrograms.OnPath("haproxy")!, haproxy);
+        Assert.True(await InstallAsync());
+        second.Variables["PATH"] = $"{Path.GetDirectoryName(haproxy)}:{Environment.GetEnvironmentVariable("PATH")}";
+        foreach (var node in all)
+        {
+            foreach (var (name, value) in clocks.Environment)
+                node.Variables[name] = value;
+            node.Start([.. node.Among(all), "--engine", engine]);
+            await node.ReadyAsync();
+        }
+        await first.RingAsync(3);
+        var token = first.Token;
+        var topic = await first.TopicAsync(token);
+        HashSet<string> posts = [];
+        var programs = all.SelectMany(ProgramsOf).ToList();
+
+        // All certificates of the nodes have expired, and the authority has 250 days.
+        await StepAsync(days: 3400);
+        await WarningsAsync(ProblemKind.ExpiresSoon, "certificate authority expires soon", 3);
+        await UnderPostsAsync(second, "tls", "renew");
+        await WarningsAsync(ProblemKind.ExpiresSoon, "", 0);
+        Assert.Single(all.Select(node => File.ReadAllText($"{node.Folder}/settings/ca.crt")).Distinct());
+
+        // The first authority has ended. Each restart makes the nodes that still run open new connections.
+        await StepAsync(days: 3700);
+        Assert.Equal(programs, all.SelectMany(ProgramsOf));
+        Assert.True(await InstallAsync());
+        await WarningsAsync(ProblemKind.ReplacedPrograms, "connect-balancer (haproxy)", 1);
+        await UnderPostsAsync(third, "restart");
+        await WarningsAsync(ProblemKind.ReplacedPrograms, "", 0);
+        // HAProxy starts its new program within its process.
+        Assert.Equal(all.Select(node => node.ProcessOf(Installation.BalancerService)), all.SelectMany(ProgramsOf).Intersect(programs));
+        foreach (var node in all)
+            await Eventually.RowsAsync(async () => posts.IsSubsetOf(await node.PostsAsync(topic, token)), () => node.Output);
+
+        async Task StepAsync(int days)
+        {
+            foreach (var folder in folders)
+                clocks.Set(folder, TimeSpan.FromDays(days));
+            foreach (var (index, node) in all.Index())
+            {
+                var (name, now) = ($"n{index + 1}", DateTimeOffset.UtcNow.AddDays(days));
+                await node.UntilAsync(() => Task.FromResult(EndOf(node, $"{name}.crt") > now), "a valid certificate");
+                await ServerHasAsync(node, name);
+            }
+            foreach (var node in all)
+                await node.RingAsync(3);
+        }
+
+        async Task WarningsAsync(ProblemKind kind, string words, int count)
+        {
+            RingProblem[] found = [];
+            await Eventually.IsTrueAsync(
+                async () =>
+                {
+                    found = [.. (await first.RingAsync(3)).Warnings.Where(warning => ProblemKind.Of(warning.Problem) == kind)];
+                    return found.Length == count && found.All(warning => $"{warning}".Contains(words, StringComparison.Ordinal));
+                },
+                () => string.Join('\n', found.AsEnumerable()),
+                TimeSpan.FromSeconds(1)
+            );
+        }
+
+        // Posts without a key are never repeated, so each one that reaches a stopped program would fail.
+        async Task UnderPostsAsync(ForegroundNode node, params string[] command)
+        {
+            var running = node.CommandAsync(command);
+            while (!running.IsCompleted)
+            {
+                posts.Add(await all[posts.Count % all.Length].PostAsync(topic, token));
+                await Task.Delay(TimeSpan.FromMilliseconds(100), Cancel);
+            }
+            var (code, output) = await running;
+            Assert.True(code == 0, $"{output}\n{node.Output}");
+        }
+    }
+
+    private static ProcessIdentity?[] ProgramsOf(ForegroundNode node) => [.. Services.Programs.Select(node.ProcessOf)];
+
+    private static DateTimeOffset EndOf(ForegroundNode node, string file)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText($"{node.Folder}/settings/{file}"));
+        return certificate.NotAfter;
+    }
+
+    /// <summary>Waits until the database server answers with the certificate that is in the node's file.</summary>
+    private static Task ServerHasAsync(ForegroundNode node, string name) =>
+        node.UntilAsync(
+            async () =>
+                await node.CommandAsync("sql", name, "SHOW GLOBAL STATUS LIKE 'Ssl_server_not_after'", "--json") is (0, var json)
+                && CertificateCheck.ParseServerDate((string?)JsonNode.Parse(json)![0]!["rows"]![0]![1]) == EndOf(node, $"{name}.crt"),
+            "the new certificate in the database server"
+        );
+}
