@@ -1,8 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json.Nodes;
 using Connect.Cli.Local;
 using Connect.Cli.Machines;
 using Connect.LoadTests.Harness;
+using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
@@ -136,11 +136,20 @@ public sealed class UpkeepStories
     }
 
     /// <summary>Waits until the database server answers with the certificate that is in the node's file.</summary>
-    private static Task ServerHasAsync(ForegroundNode node, string name) =>
-        node.UntilAsync(
+    private static async Task ServerHasAsync(ForegroundNode node, string name)
+    {
+        var settings = NodeSettings.Load($"{node.Folder}/settings/node.json");
+        var address = new ServerAddress(settings.LocalHost, settings.Database.Port);
+        var account = DatabaseAccounts.Load(settings.Resolve(settings.Database.AccountsFile)).Daemon;
+        await node.UntilAsync(
             async () =>
-                await node.CommandAsync("sql", name, "SHOW GLOBAL STATUS LIKE 'Ssl_server_not_after'", "--json") is (0, var json)
-                && CertificateCheck.ParseServerDate((string?)JsonNode.Parse(json)![0]!["rows"]![0]![1]) == EndOf(node, $"{name}.crt"),
+            {
+                // A session reports the certificate with which it began.
+                using var server = new Database(address, account, schema: null, settings.Database.ServerTls(), maxThreads: 1);
+                var status = await SuperuserSql.RunAsync(server, "SHOW STATUS LIKE 'Ssl_server_not_after'", Cancel);
+                return CertificateCheck.ParseServerDate(status[0].Rows[0][1]) == EndOf(node, $"{name}.crt");
+            },
             "the new certificate in the database server"
         );
+    }
 }
