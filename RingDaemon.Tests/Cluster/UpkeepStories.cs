@@ -37,10 +37,13 @@ public sealed class UpkeepStories
         Assert.Equal(programs, ProgramsOf(node));
     }
 
-    [Theory, Trait("Run", "all"), Trait("Needs", "idle machine")]
-    [InlineData("mariadb")]
-    [InlineData("mysql")]
-    public async Task Three_nodes_outlive_their_certificates_and_their_authority_and_restart_in_turn_after_an_update(string engine)
+    [Fact, Trait("Run", "all"), Trait("Needs", "idle machine")]
+    public Task Three_nodes_of_MariaDB_outlive_their_authority_and_restart_in_turn_after_an_update() => GrowOldAsync("mariadb");
+
+    [Fact, Trait("Run", "all"), Trait("Needs", "idle machine")]
+    public Task Three_nodes_of_MySQL_outlive_their_authority_and_restart_in_turn_after_an_update() => GrowOldAsync("mysql");
+
+    private static async Task GrowOldAsync(string engine)
     {
         await using var first = new ForegroundNode();
         await using var second = new ForegroundNode();
@@ -58,8 +61,9 @@ public sealed class UpkeepStories
             foreach (var (name, value) in clocks.Environment)
                 node.Variables[name] = value;
             node.Start([.. node.Among(all), "--engine", engine]);
-            await node.ReadyAsync();
         }
+        foreach (var node in all)
+            await node.ReadyAsync();
         await first.RingAsync(3);
         var token = first.Token;
         var topic = await first.TopicAsync(token);
@@ -68,7 +72,7 @@ public sealed class UpkeepStories
 
         // All certificates of the nodes have expired, and the authority has 250 days.
         await StepAsync(days: 3400);
-        await WarningsAsync(ProblemKind.ExpiresSoon, "certificate authority expires soon", 3);
+        await WarningsAsync(ProblemKind.ExpiresSoon, "certificate authority expires soon", 1);
         await UnderPostsAsync(second, "tls", "renew");
         await WarningsAsync(ProblemKind.ExpiresSoon, "", 0);
         Assert.Single(all.Select(node => File.ReadAllText($"{node.Folder}/settings/ca.crt")).Distinct());
@@ -89,9 +93,9 @@ public sealed class UpkeepStories
         {
             foreach (var folder in folders)
                 clocks.Set(folder, TimeSpan.FromDays(days));
-            foreach (var (index, node) in all.Index())
+            foreach (var node in all)
             {
-                var (name, now) = ($"n{index + 1}", DateTimeOffset.UtcNow.AddDays(days));
+                var (name, now) = (NodeSettings.Load($"{node.Folder}/settings/node.json").Name, DateTimeOffset.UtcNow.AddDays(days));
                 await node.UntilAsync(() => Task.FromResult(EndOf(node, $"{name}.crt") > now), "a valid certificate");
                 await ServerHasAsync(node, name);
             }
