@@ -10,7 +10,7 @@ public static class CookieKey
 {
     private const string RevocationElement = "revocation";
 
-    /// <summary>The lifetime that a key names. No node creates a key by itself, so Data Protection goes on using it afterwards.</summary>
+    /// <summary>The lifetime that a key names. Boards ignore it, because no node creates a new key by itself.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromDays(3650);
 
     /// <summary>Keys are valid since yesterday, so that nodes whose clocks are behind can use them too.</summary>

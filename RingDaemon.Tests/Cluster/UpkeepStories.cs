@@ -55,11 +55,13 @@ public sealed class UpkeepStories
         var haproxy = Path.Combine(Directory.CreateDirectory(Path.Combine(first.Root, "bin")).FullName, "haproxy");
         Task<bool> InstallAsync() => Shell.TryAsync("cp", "--remove-destination", ServerPrograms.OnPath("haproxy")!, haproxy);
         Assert.True(await InstallAsync());
-        second.Variables["PATH"] = $"{Path.GetDirectoryName(haproxy)}:{Environment.GetEnvironmentVariable("PATH")}";
+        var mysql = Environment.GetEnvironmentVariable("CONNECT_MYSQL_PREFIX");
+        var path = $"{Environment.GetEnvironmentVariable("PATH")}:{mysql}/bin";
         foreach (var node in all)
         {
             foreach (var (name, value) in clocks.Environment)
                 node.Variables[name] = value;
+            node.Variables["PATH"] = node == second ? $"{Path.GetDirectoryName(haproxy)}:{path}" : path;
             node.Start([.. node.Among(all), "--engine", engine]);
         }
         foreach (var node in all)
@@ -120,6 +122,9 @@ public sealed class UpkeepStories
         // Posts without a key are never repeated, so each one that reaches a stopped program would fail.
         async Task UnderPostsAsync(ForegroundNode node, params string[] command)
         {
+            // A step of the clocks by years can fail a post by itself. From the start of the command on, none may fail.
+            foreach (var member in all)
+                await member.UntilAsync(async () => await Record.ExceptionAsync(() => member.PostAsync(topic, token)) is null, "a post");
             var running = node.CommandAsync(command);
             while (!running.IsCompleted)
             {

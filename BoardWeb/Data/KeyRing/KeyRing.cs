@@ -111,6 +111,8 @@ public sealed class KeyRingRepository(IClusterKeys cluster) : IXmlRepository, ID
                 return null;
             (box.Parent ?? box).ReplaceWith(plain);
         }
+        // Data Protection would refuse an expired key, and nobody could sign in. Only a revocation ends a key.
+        row.SetElementValue("expirationDate", DateTimeOffset.UnixEpoch.AddYears(7000));
         return row;
     }
 }
