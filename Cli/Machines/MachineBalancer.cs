@@ -36,12 +36,17 @@ internal static class MachineBalancer
     }
 
     /// <summary>Writes the node's certificate and its key into one file. HAProxy reads it at its next reload.</summary>
-    public static Task WriteNodeCertificateAsync(string node, MachineChanges changes)
+    public static Task WriteNodeCertificateAsync(string node, MachineChanges changes) =>
+        changes.WriteAsync(NodePem, NodePemOf(node), MachineChanges.BalancerUser, Installation.BalancerService);
+
+    /// <summary>Whether <see cref="WriteNodeCertificateAsync"/> would change a file that exists.</summary>
+    public static bool HasOldCertificate(string node) => File.Exists(NodePem) && File.ReadAllText(NodePem) != NodePemOf(node);
+
+    /// <summary>In a dry run, a missing certificate was not created.</summary>
+    private static string NodePemOf(string node)
     {
-        // In a dry run, a missing certificate was not created.
         string[] files = [$"{Installation.SettingsFolder}/{node}.crt", $"{Installation.SettingsFolder}/{node}.key"];
-        var pem = string.Concat(files.Where(File.Exists).Select(File.ReadAllText));
-        return changes.WriteAsync(NodePem, pem, MachineChanges.BalancerUser, Installation.BalancerService);
+        return string.Concat(files.Where(File.Exists).Select(File.ReadAllText));
     }
 
     /// <summary>Writes the networks from which HAProxy accepts the addresses of users. It reads them at its next reload.</summary>

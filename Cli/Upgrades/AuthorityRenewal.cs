@@ -23,11 +23,17 @@ internal sealed class AuthorityRenewal(RingConnection ring, IRingProgress progre
             $"{own}: sign a new certificate for the authority's key, and use it without a restart",
             "each other node: fetch it, and use it without a restart",
         ];
+        // After the end of the old one, no daemon can be asked.
+        var members = CertificateUpkeep.AuthorityEnds > DateTimeOffset.UtcNow ? await CheckedMembersAsync(cancel) : null;
         if (dryRun)
             return new(false, "Nothing was changed.", steps);
-        // First, because no daemon can be asked after the old one has expired.
         var end = await new CertificateUpkeep(progress).RenewAuthorityAsync(cancel);
-        var members = await UpgradeMembers.FindAsync(ring, FetchTakes, cancel);
+        var message = $"The certificate authority is valid until {end.UtcDateTime:yyyy-MM-dd}";
+        if (members is null)
+            return new(true, $"{message} on {own}. The old one had expired, so the other nodes cannot be told.", steps)
+            {
+                Remaining = ["Run connect upkeep on each other node, or wait an hour."],
+            };
         List<string> remaining = [];
         foreach (var name in members.Names.Where(name => name != own))
         {
@@ -35,10 +41,19 @@ internal sealed class AuthorityRenewal(RingConnection ring, IRingProgress progre
             if (await FaultAsync(members, name, end, cancel) is { } fault)
                 remaining.Add(fault);
         }
-        var message = $"The certificate authority is valid until {end.UtcDateTime:yyyy-MM-dd}";
         return remaining.Count == 0
             ? new(true, $"{message} on all nodes. Replace your own copies of {NodeCertificate.AuthorityFile}.", steps)
             : new(false, $"{message}, but not on all nodes. The old one works until it ends.", steps) { Remaining = remaining };
+    }
+
+    /// <summary>An earlier release would not fetch the new authority, and its peers would take it for another board.</summary>
+    private async Task<UpgradeMembers> CheckedMembersAsync(CancellationToken cancel)
+    {
+        var members = await UpgradeMembers.FindAsync(ring, FetchTakes, cancel);
+        var reports = await members.ReportsAsync(cancel);
+        return reports.FirstOrDefault(node => node.StartId is null && (node.IsForeground || node.Installer is not null)) is { } old
+            ? throw new UpgradeException($"{old.Name} runs {old.Version}, which cannot do this. Nothing was changed. Upgrade it first.")
+            : members;
     }
 
     private static async Task<string?> FaultAsync(UpgradeMembers members, string name, DateTimeOffset end, CancellationToken cancel)
@@ -46,7 +61,7 @@ internal sealed class AuthorityRenewal(RingConnection ring, IRingProgress progre
         try
         {
             if ((await members.ReportAsync(name, cancel)).StartId is null)
-                return $"Upgrade {name}. If it was set up by hand, install {NodeCertificate.AuthorityFile} there.";
+                return $"Install {NodeCertificate.AuthorityFile} on {name}, which was set up by hand.";
             var daemon = members.Daemon(name);
             await daemon.PostAsync("/v1/upgrade/authority", new JsonObject(), cancel);
             await members.UntilAsync(async () => await EndOnAsync(daemon, cancel) >= end ? null : "it still has the old one", cancel);
@@ -54,7 +69,7 @@ internal sealed class AuthorityRenewal(RingConnection ring, IRingProgress progre
         }
         catch (Exception e) when (e is UpgradeException or DaemonUnreachableException or DaemonRefusedException)
         {
-            return $"Check {name}: {e.Message.TrimEnd('.')}. While it runs, it looks for a new authority in the last year of its own.";
+            return $"Check {name}: {e.Message.TrimEnd('.')}. While it runs, it looks for a new authority every hour.";
         }
     }
 

@@ -71,7 +71,24 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             when (e is UpgradeException or DaemonUnreachableException or DaemonRefusedException or LocalRingException or ToolException)
         {
             var why = e.Message.TrimEnd('.');
-            throw new UpgradeException($"The restart of {name} failed: {why}. No further node was restarted. {Advice(name)}", e);
+            var rest = await IsPutBackAsync(drain, name) ? $"{name} serves." : Advice(name);
+            throw new UpgradeException($"The restart of {name} failed: {why}. No further node was restarted. {rest}", e);
+        }
+    }
+
+    /// <summary>A node that works must not stay in maintenance. One that does not is asked only once.</summary>
+    private static async Task<bool> IsPutBackAsync(NodeDrain drain, string name)
+    {
+        try
+        {
+            if (await drain.EndMaintenanceAsync() is not null)
+                return false;
+            await drain.EndAsync($"{name} was put back into service after a failed restart");
+            return true;
+        }
+        catch (Exception e) when (e is UpgradeException or DaemonUnreachableException or DaemonRefusedException)
+        {
+            return false;
         }
     }
 

@@ -127,6 +127,8 @@ internal static class TlsVerb
     private static OperatorAnswer RenewInFolder(string folder, bool dryRun)
     {
         var authority = new CertificateAuthority(folder, TimeProvider.System);
+        if (!File.Exists(authority.CertificateFile) || !File.Exists(authority.KeyFile))
+            throw new UsageException($"There is no certificate authority in {folder}.");
         string[] steps = [$"replace {authority.CertificateFile}"];
         if (dryRun)
             return new(false, "Nothing was changed.", steps);

@@ -10,7 +10,7 @@ internal static class UpkeepVerb
 {
     public static Command Create()
     {
-        var command = new Command("upkeep", "Renew this machine's certificates if they are due. systemd runs it.");
+        var command = new Command("upkeep", "Renew this machine's certificates if due, and do what restart asks. systemd runs it.");
         Examples.Add(command, ("./connect upkeep", "what connect-upkeep.service does every hour, and when the daemon asks"));
         command.SetAction(
             (parse, cancel) =>

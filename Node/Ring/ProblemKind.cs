@@ -129,6 +129,7 @@ public sealed class ProblemKind
             FewInodes,
             ExpiresSoon,
             CannotRenew,
+            ReplacedPrograms,
             JobFails,
             InMaintenance,
             Leaving,

@@ -143,7 +143,9 @@ public sealed class CertificateAuthority(string folder, TimeProvider time)
         var file = Path.Combine(folder, $"{node}.crt");
         using var authority = Load();
         using var old = X509Certificate2.CreateFromPem(File.ReadAllText(file));
-        using var renewed = Sign(RequestLike(old), authority, NodeLives);
+        // A clock that is behind must not shorten it.
+        DateTimeOffset[] ends = [time.GetUtcNow() + NodeLives, old.NotAfter];
+        using var renewed = Sign(RequestLike(old), authority, ends.Max());
         Publish(file, renewed);
         return renewed.NotAfter;
     }
@@ -170,7 +172,7 @@ public sealed class CertificateAuthority(string folder, TimeProvider time)
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false)
         );
         request.CertificateExtensions.Add(Names(hosts));
-        using var certificate = Sign(request, authority, lives);
+        using var certificate = Sign(request, authority, time.GetUtcNow() + lives);
         var (file, keyFile) = (Path.Combine(folder, $"{node}.crt"), Path.Combine(folder, $"{node}.key"));
         SecretFile.Write(keyFile, key.ExportPkcs8PrivateKeyPem() + "\n");
         File.WriteAllText(file, certificate.ExportCertificatePem() + "\n");
@@ -187,9 +189,9 @@ public sealed class CertificateAuthority(string folder, TimeProvider time)
                 $"There is no certificate authority in {folder}. Create one: ./connect tls init --folder {folder}"
             );
 
-    private X509Certificate2 Sign(CertificateRequest request, X509Certificate2 authority, TimeSpan lives)
+    private static X509Certificate2 Sign(CertificateRequest request, X509Certificate2 authority, DateTimeOffset until)
     {
-        DateTimeOffset[] ends = [time.GetUtcNow() + lives, authority.NotAfter];
+        DateTimeOffset[] ends = [until, authority.NotAfter];
         return request.Create(authority, authority.NotBefore, ends.Min(), RandomNumberGenerator.GetBytes(16));
     }
 

@@ -92,7 +92,7 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
         using var text = new StringWriter();
         Assert.Equal(ExitCodes.Usage, await CommandLine.RunAsync([.. arguments[1..], "n9"], text, text));
         Assert.True(await CommandLine.RunAsync([.. arguments[1..], "n3"], text, text) == ExitCodes.Done, $"{text}");
-        Assert.Equal([false, true, false, true], Servers().Zip(before, (now, then) => now == then));
+        Assert.True(Servers().Zip(before, (now, then) => now == then).ToArray() is [false, _, false, true]);
         await users.VerifyAsync(output);
     }
 

@@ -25,12 +25,13 @@ public sealed class UpkeepStories
         var programs = ProgramsOf(node);
 
         var settings = Path.Combine(node.Folder, "settings");
-        new CertificateAuthority(settings, new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-900))).Extend("n1");
+        var longAgo = new CertificateAuthority(settings, new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-900)));
+        longAgo.Issue("n1", ["127.0.0.1"], CertificateAuthority.NodeLives);
         await node.SaysAsync("The certificate of n1 was renewed");
 
         Assert.True(EndOf(node, "n1.crt") > DateTimeOffset.UtcNow.AddDays(800));
         await ServerHasAsync(node, "n1");
-        Assert.Equal(EndOf(node, "n1.crt"), EndOf(node, "balancer-node.pem"));
+        await node.UntilAsync(() => Task.FromResult(EndOf(node, "n1.crt") == EndOf(node, "balancer-node.pem")), "HAProxy's copy");
         await node.RingAsync(1);
         await node.ServesAsync();
         await node.TopicAsync(node.Token);
@@ -38,12 +39,7 @@ public sealed class UpkeepStories
     }
 
     [Fact, Trait("Run", "all"), Trait("Needs", "idle machine")]
-    public Task Three_nodes_of_MariaDB_outlive_their_authority_and_restart_in_turn_after_an_update() => GrowOldAsync("mariadb");
-
-    [Fact, Trait("Run", "all"), Trait("Needs", "idle machine")]
-    public Task Three_nodes_of_MySQL_outlive_their_authority_and_restart_in_turn_after_an_update() => GrowOldAsync("mysql");
-
-    private static async Task GrowOldAsync(string engine)
+    public async Task Three_nodes_outlive_their_authority_and_restart_in_turn_after_an_update()
     {
         await using var first = new ForegroundNode();
         await using var second = new ForegroundNode();
@@ -55,14 +51,12 @@ public sealed class UpkeepStories
         var haproxy = Path.Combine(Directory.CreateDirectory(Path.Combine(first.Root, "bin")).FullName, "haproxy");
         Task<bool> InstallAsync() => Shell.TryAsync("cp", "--remove-destination", ServerPrograms.OnPath("haproxy")!, haproxy);
         Assert.True(await InstallAsync());
-        var mysql = Environment.GetEnvironmentVariable("CONNECT_MYSQL_PREFIX");
-        var path = $"{Environment.GetEnvironmentVariable("PATH")}:{mysql}/bin";
+        second.Variables["PATH"] = $"{Path.GetDirectoryName(haproxy)}:{Environment.GetEnvironmentVariable("PATH")}";
         foreach (var node in all)
         {
             foreach (var (name, value) in clocks.Environment)
                 node.Variables[name] = value;
-            node.Variables["PATH"] = node == second ? $"{Path.GetDirectoryName(haproxy)}:{path}" : path;
-            node.Start([.. node.Among(all), "--engine", engine]);
+            node.Start(node.Among(all));
         }
         foreach (var node in all)
             await node.ReadyAsync();

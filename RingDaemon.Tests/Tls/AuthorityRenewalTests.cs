@@ -82,6 +82,13 @@ public sealed class AuthorityRenewalTests : IDisposable
     }
 
     [Fact]
+    public void A_clock_that_is_behind_does_not_shorten_a_certificate() =>
+        Assert.Equal(
+            _time.Start + CertificateAuthority.NodeLives,
+            new CertificateAuthority(_first.Path, new FakeTimeProvider(_time.Start.AddYears(-3))).Extend("n1")
+        );
+
+    [Fact]
     public void A_machine_adopts_only_a_later_authority_that_its_own_key_has_signed()
     {
         var old = Pem;

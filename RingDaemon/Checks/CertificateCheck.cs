@@ -55,7 +55,7 @@ public sealed class CertificateCheck(NodeSettings settings, Func<CancellationTok
         var hosts = new[] { new Uri(settings.Daemon.Url).IdnHost, settings.Database.Host, settings.LocalHost }.Distinct();
         var issue = RingCommands.Of(settings).RenewCertificate(settings.Name, hosts);
         if (_ofServer is not { } known || time.GetElapsedTime(known.At) > AskServerEvery || known.Expires - time.GetUtcNow() <= WarnBefore)
-            _ofServer = (time.GetTimestamp(), await DatabaseExpiryAsync(cancel));
+            _ofServer = (time.GetTimestamp(), await DatabaseExpiryAsync(cancel) ?? _ofServer?.Expires);
         var before = _certificates;
         _certificates =
         [
@@ -78,7 +78,7 @@ public sealed class CertificateCheck(NodeSettings settings, Func<CancellationTok
             settings.Name,
             (left > TimeSpan.Zero ? ProblemKind.ExpiresSoon : ProblemKind.Expired).With(what),
             $"{(left > TimeSpan.Zero ? "it is valid until" : "it was valid until")} {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC. "
-                + "After that, other nodes refuse connections to this node",
+                + (what == Authority ? "After that, nodes refuse each other" : "After that, other nodes refuse connections to this node"),
             fix
         );
         return left > UrgentBefore ? CheckResult.Warning(problem) : CheckResult.Problem(problem);

@@ -65,7 +65,8 @@ public sealed class WarningPolicy(string node, TimeSpan delay, TimeSpan settle, 
         if (kind.Page == ProblemKind.DiskAlmostFull.Page || kind.Page == ProblemKind.ExpiresSoon.Page)
             return 1;
         var isWorkedOn = report.Nodes.Any(n => n.Name == key.Node && n.State is NodeState.Maintenance or NodeState.Leaving);
-        return isWorkedOn || kind == ProblemKind.InMaintenance || kind == ProblemKind.TablesDiffer ? Planned : Passing;
+        var isPlanned = kind == ProblemKind.InMaintenance || kind == ProblemKind.TablesDiffer || kind == ProblemKind.ReplacedPrograms;
+        return isWorkedOn || isPlanned ? Planned : Passing;
     }
 
     private void Record(RingReport report, TimeSpan elapsed)

@@ -8,7 +8,6 @@ using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Security;
 using Connect.Node.Settings;
-using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
 
@@ -24,21 +23,26 @@ internal sealed class CertificateUpkeep(IRingProgress progress)
     /// <summary>Each further node renews this much later, so that a fault shows on one node first. n32 still has 53 days.</summary>
     private static readonly TimeSpan NodeAfterNode = TimeSpan.FromDays(7);
 
-    /// <summary>How often the members are asked for a renewed authority in its last year.</summary>
+    /// <summary>How often the members are asked for a renewed authority.</summary>
     private static readonly TimeSpan AskEvery = TimeSpan.FromMinutes(10);
 
     /// <summary>A database server reads its certificates in milliseconds.</summary>
     private static readonly TimeSpan LoadTakes = TimeSpan.FromSeconds(30);
 
+    /// <summary>The most bytes of the daemon's list of members that are read. A full ring needs a tenth.</summary>
+    private const int MaxMembersFile = 1 << 20;
+
     private readonly CertificateAuthority _authority = new(Installation.SettingsFolder, TimeProvider.System);
     private readonly RepeatedReason _faults = new(progress, TimeSpan.FromHours(1), TimeProvider.System);
     private long? _asked;
 
-    /// <summary>Exists from before a file changes until HAProxy has it. So the next run finishes an interrupted one.</summary>
-    private static string Unfinished => Path.Combine(Services.RunFolder, "certificates.unfinished");
-
-    /// <summary>The same for the database server. It can be down for long, and HAProxy must not be reloaded with each try.</summary>
+    /// <summary>Exists from before a file changes until the database server has read it. A reboot deletes it, and needs none.</summary>
     private static string ServerOutdated => Path.Combine(Services.RunFolder, "certificates.unread");
+
+    /// <summary>The same for HAProxy.</summary>
+    private static string BalancerOutdated => Path.Combine(Services.RunFolder, "certificates.unloaded");
+
+    public static DateTimeOffset AuthorityEnds => EndOf(NodeCertificate.AuthorityFile);
 
     /// <summary>Whether a node's certificate is renewed now. One that ends with the authority cannot get any better.</summary>
     internal static bool IsDue(string node, DateTimeOffset ends, DateTimeOffset authorityEnds, DateTimeOffset now)
@@ -55,15 +59,14 @@ internal sealed class CertificateUpkeep(IRingProgress progress)
         if (!MachineSetup.IsEnrolled)
             return;
         var settings = NodeSettings.Load(Installation.SettingsFile);
-        var (now, authorityEnds) = (DateTimeOffset.UtcNow, EndOf(NodeCertificate.AuthorityFile));
-        var isLastYear = authorityEnds - now < CertificateCheck.AuthorityWarnBefore;
-        var asks = isAsked || (isLastYear && (_asked is not { } asked || Stopwatch.GetElapsedTime(asked) > AskEvery));
-        var renewals = asks ? await RenewalsOfMembersAsync(settings, cancel) : [];
-        var isDue = IsDue(settings.Name, EndOf(settings.Tls.Certificate), authorityEnds, now);
-        if (renewals.Length > 0 || isDue || File.Exists(Unfinished))
-            await RenewAsync(settings, () => Array.ForEach(renewals, pem => _authority.Adopt(pem)), cancel);
-        await TakePublicCertificateAsync(settings, cancel);
-        await LoadIntoServerAsync(settings.Database.Engine, cancel);
+        // The own certificate comes first, because a member can take long to answer.
+        await EachAsync([() => ExtendIfDueAsync(settings, cancel), .. Loads(settings, cancel)]);
+        if (!isAsked && _asked is { } asked && Stopwatch.GetElapsedTime(asked) < AskEvery)
+            return;
+        if (await RenewalsOfMembersAsync(settings, cancel) is not { Length: > 0 } renewals)
+            return;
+        Renew(settings, () => Array.ForEach(renewals, pem => _authority.Adopt(pem)), cancel);
+        await EachAsync(Loads(settings, cancel));
     }
 
     /// <summary>Renews the authority and this node's certificate.</summary>
@@ -71,10 +74,36 @@ internal sealed class CertificateUpkeep(IRingProgress progress)
     public async Task<DateTimeOffset> RenewAuthorityAsync(CancellationToken cancel)
     {
         var settings = NodeSettings.Load(Installation.SettingsFile);
-        await RenewAsync(settings, () => _authority.Renew(), cancel);
-        await LoadIntoServerAsync(settings.Database.Engine, cancel);
-        return EndOf(NodeCertificate.AuthorityFile);
+        Renew(settings, () => _authority.Renew(), cancel);
+        await EachAsync(Loads(settings, cancel));
+        return AuthorityEnds;
     }
+
+    /// <summary>Runs one step after the other, also after a failure, and then throws the first one.</summary>
+    private static async Task EachAsync(Func<Task>[] steps)
+    {
+        List<Task> done = [];
+        foreach (var step in steps)
+        {
+            done.Add(step());
+            await done[^1].ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        await Task.WhenAll(done);
+    }
+
+    /// <summary>The daemon and the board follow the files by themselves.</summary>
+    private Func<Task>[] Loads(NodeSettings settings, CancellationToken cancel) =>
+        [() => LoadIntoBalancerAsync(settings, cancel), () => LoadIntoServerAsync(settings.Database.Engine, cancel)];
+
+    private Task ExtendIfDueAsync(NodeSettings settings, CancellationToken cancel) =>
+        Task.Run(
+            () =>
+            {
+                if (IsDue(settings.Name, EndOf(settings.Tls.Certificate), AuthorityEnds, DateTimeOffset.UtcNow))
+                    Renew(settings, null, cancel);
+            },
+            cancel
+        );
 
     private static DateTimeOffset EndOf(string file)
     {
@@ -85,30 +114,27 @@ internal sealed class CertificateUpkeep(IRingProgress progress)
     private async Task<string[]> RenewalsOfMembersAsync(NodeSettings settings, CancellationToken cancel)
     {
         _asked = Stopwatch.GetTimestamp();
-        var daemons = new MembershipStore(Installation.StateFolder)
+        // The daemon's user can put anything there, such as a pipe.
+        var store = new MembershipStore(Installation.StateFolder);
+        if (new FileInfo(store.Path) is not { Exists: true, LinkTarget: null, Length: > 0 and < MaxMembersFile })
+            return [];
+        var daemons = store
             .Load(out _)
             .Where(member => member.Liveness != Liveness.Left && member.Facts.Name != settings.Name)
-            .Select(member => member.Facts.DaemonUrl);
+            .Select(member => Uri.TryCreate(member.Facts.DaemonUrl, UriKind.Absolute, out var url) ? url : null)
+            .Where(url => url is { Scheme: "https" })
+            .Select(url => url!.GetLeftPart(UriPartial.Authority));
         var answers = await Task.WhenAll(daemons.Select(daemon => Inviter.UnverifiedAuthorityAsync(daemon, cancel)));
         return [.. answers.OfType<string>().Where(_authority.IsRenewedBy)];
     }
 
-    private async Task RenewAsync(NodeSettings settings, Action changeAuthority, CancellationToken cancel)
+    private void Renew(NodeSettings settings, Action? changeAuthority, CancellationToken cancel)
     {
         using var turn = MachineSetup.TakeTurn(cancel: cancel);
-        await File.WriteAllTextAsync(Unfinished, "", cancel);
-        changeAuthority();
+        File.WriteAllText(ServerOutdated, "");
+        changeAuthority?.Invoke();
         var end = _authority.Extend(settings.Name);
-        await File.WriteAllTextAsync(ServerOutdated, "", cancel);
         progress.Doing($"The certificate of {settings.Name} was renewed, and is valid until {end.UtcDateTime:yyyy-MM-dd}");
-        // The daemon and the board follow the files by themselves.
-        if (settings.LoadBalancer.PerNode)
-        {
-            var changes = new MachineChanges(dryRun: false, progress, cancel);
-            await MachineBalancer.WriteNodeCertificateAsync(settings.Name, changes);
-            await BalancerUpdate.ReloadAsync(changes, cancel);
-        }
-        File.Delete(Unfinished);
     }
 
     /// <summary>Through the socket file, which needs no valid certificate. Open connections stay.</summary>
@@ -131,23 +157,32 @@ internal sealed class CertificateUpkeep(IRingProgress progress)
         }
     }
 
-    /// <summary>Gives HAProxy the operator's own certificate for the board, after a program like certbot has renewed its files.</summary>
-    private async Task TakePublicCertificateAsync(NodeSettings settings, CancellationToken cancel)
+    /// <summary>HAProxy has copies of the files. Comparing them each time finishes an interrupted run, even after a reboot.</summary>
+    private async Task LoadIntoBalancerAsync(NodeSettings settings, CancellationToken cancel)
     {
-        if (
-            !settings.LoadBalancer.PerNode
-            || PublicCertificate.Remembered is not { } files
-            || files == AutomaticCertificate.Files
-            || !MachineBalancer.EndsTls
-        )
+        const string Unit = Installation.BalancerService;
+        if (!settings.LoadBalancer.PerNode)
             return;
-        var fault = files.Fault(new(settings.Web.LinksBegin));
-        _faults.Report(fault is null ? null : $"HAProxy keeps its certificate: {fault}");
-        if (fault is not null || files.Pem == await File.ReadAllTextAsync(MachineBalancer.PublicPem, cancel))
+        var renewed = RenewedPublicPem(settings);
+        if (renewed is null && !MachineBalancer.HasOldCertificate(settings.Name) && !File.Exists(BalancerOutdated))
             return;
         using var turn = MachineSetup.TakeTurn(cancel: cancel);
+        await File.WriteAllTextAsync(BalancerOutdated, "", cancel);
         var changes = new MachineChanges(dryRun: false, progress, cancel);
-        await changes.WriteAsync(MachineBalancer.PublicPem, files.Pem, MachineChanges.BalancerUser);
+        await MachineBalancer.WriteNodeCertificateAsync(settings.Name, changes);
+        if (renewed is not null)
+            await changes.WriteAsync(MachineBalancer.PublicPem, renewed, MachineChanges.BalancerUser, Unit);
         await BalancerUpdate.ReloadAsync(changes, cancel);
+        File.Delete(BalancerOutdated);
+    }
+
+    /// <summary>The operator's own certificate for the board, if a program like certbot has renewed its files; otherwise null.</summary>
+    private string? RenewedPublicPem(NodeSettings settings)
+    {
+        if (PublicCertificate.Remembered is not { } files || files == AutomaticCertificate.Files || !MachineBalancer.EndsTls)
+            return null;
+        var fault = files.Fault(new(settings.Web.LinksBegin));
+        _faults.Report(fault is null ? null : $"HAProxy keeps its certificate: {fault}");
+        return fault is null && files.Pem is var pem && pem != File.ReadAllText(MachineBalancer.PublicPem) ? pem : null;
     }
 }

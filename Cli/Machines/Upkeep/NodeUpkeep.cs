@@ -18,6 +18,7 @@ internal sealed class NodeUpkeep(IRingProgress progress)
     public static readonly TimeSpan FilePause = TimeSpan.FromMinutes(1);
 
     private readonly CertificateUpkeep _certificates = new(progress);
+    private readonly string? _version = ReleaseVersion.In(AppContext.BaseDirectory);
 
     public Task RenewCertificatesAsync(CancellationToken cancel) => _certificates.RunAsync(isAsked: false, cancel);
 
@@ -66,26 +67,37 @@ internal sealed class NodeUpkeep(IRingProgress progress)
             progress.Doing("A request to restart is ignored, because connect restart no longer waits for this node");
             return;
         }
+        // Only a start of connect run checks that another release fits the data.
+        if (Installation.IsForeground && ReleaseVersion.In(AppContext.BaseDirectory) != _version)
+            throw new SettingsException("The programs of Connect were replaced. Restart connect run itself.");
         progress.Doing("Restarting the node's programs");
-        List<string> units = [];
-        foreach (var unit in Services.Supervised.Where(unit => unit != Installation.BalancerService))
+        var replaced = File.Exists(Installation.ReplacedList) ? await File.ReadAllTextAsync(Installation.ReplacedList, cancel) : "";
+        // These two also serve visitors of other nodes, so they restart only with a reason.
+        string[] shared = [Installation.DnsService, Installation.FloatingAddressService];
+        await BalancerUpdate.ReloadAsync(new(dryRun: false, progress, cancel), cancel);
+        foreach (var unit in shared.Where(unit => replaced.Contains($"{unit} ", StringComparison.Ordinal)))
+            await RestartAsync([unit], cancel);
+        await RestartAsync([Installation.DatabaseService, Installation.DaemonService, Installation.BoardService], cancel);
+        await ListReplacedAsync(cancel);
+    }
+
+    private static async Task RestartAsync(string[] units, CancellationToken cancel)
+    {
+        if (!Installation.IsForeground)
         {
-            if (await Services.IsActiveAsync(unit, cancel))
-                units.Add(unit);
+            // In one step, so that systemd starts them again even if this process is killed.
+            await Services.RunAsync(["systemctl", "try-restart", .. units], cancel);
+            return;
         }
+        var active = Array.FindAll(units, unit => new SupervisedService(unit).IsActive);
         try
         {
-            await Services.StopAsync([.. units], cancel);
-            await BalancerUpdate.ReloadAsync(new(dryRun: false, progress, cancel), cancel);
-            if (!Installation.IsForeground)
-                await Services.RunAsync(["systemctl", "try-restart", Installation.FloatingAddressService], cancel);
+            await Services.StopAsync(active, cancel);
         }
         finally
         {
-            // When connect run stops, it starts nothing more.
-            await Services.StartAsync([.. units], Installation.IsForeground ? cancel : CancellationToken.None);
+            await Services.StartAsync(active, cancel);
         }
-        await ListReplacedAsync(cancel);
     }
 
     /// <summary>A request can be old, for example from before a reboot. Another node could be out of service by now.</summary>
