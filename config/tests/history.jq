@@ -43,6 +43,7 @@ def by_key: . // [] | map(select(.status | IN("passed", "failed", "skipped"))) |
           | if $long[0] | has_known_length then .seconds = ([$long[].results[].duration] | add / 1000 | ceil) else . end
         end
       | reduce ($long[] | select($promised[.Method] and .has_passed)) as $test (.; .guarantees[$test.Method] = $now)
+      | reduce ($long[] | select(any(.results[]; has_failed))) as $test (.; del(.guarantees[$test.Method]))
     )
   )
 | reduce $flaky[] as $test (.; .[$test | entry].flakes[$test.Method] = $now)
