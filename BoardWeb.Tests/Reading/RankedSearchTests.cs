@@ -64,18 +64,20 @@ public sealed class RankedSearchTests(MariaDbStage stage)
         Assert.Null(second["next"]);
     }
 
-    [Fact]
-    public async Task A_deletion_between_two_pages_loses_no_other_topic()
+    [Theory]
+    [InlineData(0, new[] { 2, 1 })]
+    [InlineData(2, new[] { 2, 1, 0 })]
+    public async Task A_deletion_between_two_pages_loses_no_other_topic(int deleted, int[] shown)
     {
         using var ann = await TestAccount.NewAsync(stage, stage.A);
         Guid[] topics = [await stage.TopicAsync(), await stage.TopicAsync(), await stage.TopicAsync()];
         var replies = await Task.WhenAll(topics.Select(topic => ann.ReplyAsync(topic, _word)));
         await IndexAsync();
         var first = await ann.CallAsync($"GET search?q={_word}&order=best&limit=1");
-        await ann.CallAsync($"DELETE posts/{replies[0]}");
+        await ann.CallAsync($"DELETE posts/{replies[deleted]}");
         await IndexAsync();
         var second = await ann.CallAsync($"GET search?q={_word}&order=best&after={first["next"]}");
-        Assert.Equal([topics[2], topics[1]], TopicsIn([first, second]));
+        Assert.Equal(shown.Select(i => topics[i]), TopicsIn([first, second]));
     }
 
     [Fact]

@@ -191,13 +191,17 @@ public sealed class BoardSearch(
             var (mended, witnesses) = await index.ReadAsync(Mend, cancel);
             if (IsComplete && mended.Wanted.All(term => term.Corrections.Count == 0))
                 return mended;
-            var shown = await HitsAsync(everywhere, [.. witnesses.Select(post => post.Id).Distinct()], cancel);
-            if (witnesses.ExceptBy(shown.Select(hit => hit.Post.Id), post => post.Id).ToList() is not [_, ..] missing)
+            var hits = await HitsAsync(everywhere, [.. witnesses.Select(witness => witness.Post.Id).Distinct()], cancel);
+            // While the index is behind, it can also have words that an edit has removed.
+            var missing = witnesses.FindAll(witness =>
+                hits.Find(hit => hit.Post.Id == witness.Post.Id) is not { } shown || !(IsComplete || witness.IsTrueOf(shown))
+            );
+            if (missing.Count == 0)
                 return mended;
-            gone.UnionWith(missing.Select(post => post.Row));
+            gone.UnionWith(missing.Select(witness => witness.Post.Row));
         }
 
-        (SearchQuery, List<IndexEntry>) Mend(IndexReader reader)
+        (SearchQuery, List<Witness>) Mend(IndexReader reader)
         {
             var typos = new Typos(reader, everywhere, gone, cancel);
             return (typos.Mended(query), typos.Witnesses);

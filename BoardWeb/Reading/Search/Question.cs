@@ -23,7 +23,7 @@ public static class Question
     public static SearchQuery Of(SearchQuery query, bool matchesSome, bool mendsTypos) =>
         query with
         {
-            Wanted = MeaningfulTerms(query, matchesSome) is [_, ..] terms ? terms : [.. query.Wanted.Take(MaxFrequent)],
+            Wanted = MeaningfulTerms(query, matchesSome) is [_, ..] terms ? terms : [.. query.Wanted.Take(Most(matchesSome))],
             Unwanted = [.. query.Typed.Where(each => each.IsUnwanted).Select(each => each.Term).Take(MaxTerms)],
             MatchesSome = matchesSome,
             MendsTypos = mendsTypos,
@@ -37,7 +37,7 @@ public static class Question
         var typed = query.Typed.Where(each => !each.IsUnwanted).Select(each => each.Term).ToList();
         var common = new CommonWords([.. typed.SelectMany(term => term.Words)], LanguageTag.LanguageOf(Language.Current));
         var languages = isOwnLanguage || common.TellLanguage ? common.Languages : SearchLanguage.Any;
-        var surplus = typed.Where(term => term is { IsBeginning: true, Words: [{ Length: <= 2 }], Text: [.., '*'] }).Skip(MaxFrequent);
+        var surplus = typed.Where(term => term is { IsBeginning: true, Words: [{ Length: <= 2 }], Text: [.., '*'] }).Skip(Most(splits));
         var terms = typed
             .Except(surplus)
             .SelectMany(term => splits ? Split(term) : [term])
@@ -46,6 +46,9 @@ public static class Question
             .Select(term => term.Forms is null ? term : term with { Forms = new(term.Words[0], languages) });
         return [.. terms.Index().OrderByDescending(term => term.Item.IsExact).Take(MaxTerms).OrderBy(t => t.Index).Select(t => t.Item)];
     }
+
+    /// <summary>If a post needs all terms, none of them can be left out.</summary>
+    private static int Most(bool matchesSome) => matchesSome ? MaxFrequent : MaxTerms;
 
     private static List<SearchTerm> Split(SearchTerm term)
     {

@@ -61,8 +61,10 @@ public sealed class RankedSearch(BoardSearch search, TopicDirectory directory, R
                     return RecentTopics.Of(new MatchFinder(reader, mended, gated).Before(null, soon), gone, dates, after, limit);
                 var ranking = new TopicRanking(reader, mended, gated, gone, checksEach);
                 var best = ranking.Best(after, allTopics, limit + 1, soon);
-                var last = best.Count > limit ? best[limit - 1] : null;
-                return new(best, last is null ? null : new(after?.Newest ?? ranking.Newest(), last.Score, last.Id, allTopics), false);
+                if (best.Count <= limit)
+                    return new(best, null, false);
+                var (newest, last) = (after?.Newest ?? ranking.Newest(), best[limit - 1]);
+                return new(best, new(newest, last.Score, last.Id, allTopics) { Matching = ranking.Matching }, false);
             }
         }
     }

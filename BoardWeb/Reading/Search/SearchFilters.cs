@@ -71,7 +71,7 @@ public sealed record SearchFilters(
                 && start + name.Length + 1 < text.Length
                 && !char.IsWhiteSpace(text[start + name.Length + 1])
                 // Sentences and error messages have "is:" too.
-                && (name != Solved.Name || IsSolved(text[(start + name.Length + 1)..].Split(' ')[0]))
+                && (name != Solved.Name || IsSolved(text[(start + name.Length + 1)..].Split()[0]))
             );
 
     /// <summary>Adds a typed filter: <c>after:2026</c> includes this year, and <c>before:2026</c> does not.</summary>

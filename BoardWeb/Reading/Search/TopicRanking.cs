@@ -30,6 +30,9 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
     /// <summary>The bits of the phrases in quotes.</summary>
     private readonly uint _required = (uint)query.Wanted.Select((term, i) => term.IsExact ? 1 << i : 0).Sum();
 
+    /// <summary>The <see cref="RankCursor.Matching"/> that <see cref="Best"/> has used.</summary>
+    public IReadOnlyList<int> Matching { get; private set; } = [];
+
     /// <summary>The best topics. Of equal ones, the newer comes first.</summary>
     /// <param name="after">Only those after this cursor; null for the first page.</param>
     /// <param name="allTopics">The number of topics that the reader can see.</param>
@@ -43,8 +46,11 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
         var matches = new TermMatches(index, terms, scope, after?.Newest);
         foreach (var part in IndexPart.All)
             Collect(matches.In(part, cancel));
-        Weigh(allTopics);
-        var passed = after is null ? (int.MaxValue, Guid.AllBitsSet) : PlaceOf(after);
+        // An edit or a deletion since the first page must not change the weights, or the cursor's score would mean another place.
+        Matching = after?.Matching.Count == _weights.Length ? after.Matching : CountMatching();
+        for (var term = 0; term < _weights.Length; term++)
+            _weights[term] = TopicScore.WeightOf(Matching[term], allTopics);
+        var passed = after is null ? (int.MaxValue, Guid.AllBitsSet) : (after.Score, after.Last);
         var best = new PriorityQueue<int, (int Score, Guid Id)>();
         for (var i = 0; i < _topics.Count; i++)
         {
@@ -68,15 +74,6 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
         var all = Enumerable.Range(0, _matches.Count).Select(i => _matches[i].Row);
         var tick = all.Max(IndexRow.TickOf);
         return all.Where(row => IndexRow.TickOf(row) == tick).Max(row => index.EntryOf(row).Id);
-    }
-
-    /// <summary>An edit or a deletion since the last page changes the weights, and with them the score of its last topic.</summary>
-    private (int Score, Guid Id) PlaceOf(RankCursor cursor)
-    {
-        for (var i = 0; i < _topics.Count; i++)
-            if (_topics[i].Id == cursor.Last && IsFound(_topics[i]))
-                return (ScoreOf(_topics[i]), cursor.Last);
-        return (cursor.Score, cursor.Last);
     }
 
     private void Collect(IEnumerable<(long Row, uint Terms)> rows)
@@ -105,14 +102,13 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
         }
     }
 
-    private void Weigh(int allTopics)
+    private int[] CountMatching()
     {
         var matching = new int[_weights.Length];
         for (var i = 0; i < _topics.Count; i++)
         for (var terms = _topics[i].Terms & _wanted; terms != 0; terms &= terms - 1)
             matching[BitOperations.TrailingZeroCount(terms)]++;
-        for (var term = 0; term < _weights.Length; term++)
-            _weights[term] = TopicScore.WeightOf(matching[term], allTopics);
+        return matching;
     }
 
     private bool IsFound(Topic topic) =>
