@@ -146,6 +146,7 @@ public static partial class CommandLine
                     AuditVerb.Create(),
                     LogsVerb.Create(),
                     HealthVerb.Create(),
+                    WatchVerb.Create(),
                     ChecksumVerb.Create(),
                 ]
             ),

@@ -2,6 +2,7 @@ using Connect.Backup.Format;
 using Connect.Backup.Full;
 using Connect.Cli.Targets;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Daemon;
 
 namespace Connect.Cli.Machines;
@@ -27,6 +28,7 @@ internal static class MachineWipe
         "connect-settings.service",
         "connect-upkeep.service",
         "connect-files.service",
+        "connect-watch.service",
         $"{Installation.FloatingAddressService}.service",
         .. Services.Supervised.Reverse().Select(service => $"{service}.service"),
     ];
@@ -81,6 +83,7 @@ internal static class MachineWipe
             select found,
         ];
         await Services.RunAsync(["rm", "--recursive", "--force", "--one-file-system", .. temporary], cancel);
+        await Services.RunAsync(["rm", "--force", WatcherFiles.Restarts], cancel); // the next node would report them
         AppArmorRules.Remove();
         return Delete(Places(), BackupSettings);
     }

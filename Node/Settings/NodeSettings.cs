@@ -301,6 +301,8 @@ public sealed partial class NodeSettings
             yield return "web:balancerUrl must be an http or https address";
         if (Daemon.LongestHoldDownSeconds is < 1 or > 86_400)
             yield return "daemon:longestHoldDownSeconds must be 1 to 86400";
+        if (Daemon.RestartAfterSeconds is not (0 or (>= 12 and <= 3600)))
+            yield return "daemon:restartAfterSeconds must be 12 to 3600, or 0 to turn restarts off";
         if (Daemon.MaxLagSeconds is < 0 or > 86_400)
             yield return "daemon:maxLagSeconds must be 0 to 86400";
         if (ClockOffsetSeconds is < -86_400 or > 86_400)
@@ -505,6 +507,10 @@ public sealed class DaemonSettings
     /// <summary>A member that failed is used again one second after its return. Each further failure within ten minutes doubles this delay,
     /// up to this many seconds. 300 by default.</summary>
     public int LongestHoldDownSeconds { get; set; } = 300;
+
+    /// <summary>A program of the node that hangs for this many seconds is restarted, on a machine and in <c>connect run</c>. A lower value
+    /// brings the node back sooner, but gives a slow program less time. 0 turns it off. 120 by default.</summary>
+    public int RestartAfterSeconds { get; set; } = 120;
 
     /// <summary>A node that lacks more than this many seconds of another node's posts gets no readers until it has caught up, unless all
     /// nodes lack so much. A lower value removes nodes during short peaks; a higher one shows people older pages. 0 turns it off. 10 by

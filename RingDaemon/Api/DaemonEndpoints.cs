@@ -78,6 +78,11 @@ public static class DaemonEndpoints
         v1.MapGet("/status", (RingObserver ring, bool? alone, bool? quick, CancellationToken cancel) =>
             quick == true ? ring.QuickStatusAsync(cancel) : ring.StatusAsync(alone ?? false, cancel)
         );
+        v1.MapGet("/vitals", async (RingAgent agent, HangCheck hangs, RingJoin join, UpgradeLock upgrade, CancellationToken cancel) =>
+        {
+            await agent.PassAsync().WaitAsync(cancel);
+            return hangs.Answer() with { IsCopying = join.IsCopying, IsUpgrading = upgrade.HeldBy is not null };
+        });
         v1.MapGet("/clock", (ClockCheck clock) => clock.Report);
         v1.MapGet("/instance", (HttpContext http) =>
             new InstanceAnswer(http.RequestServices.GetService<ElasticLoadBalancer>()?.InstanceId)

@@ -85,6 +85,7 @@ internal static class NodeCheckServices
                 .AddSingleton<SecondSourceCheck>()
                 .AddSingleton<INodeCheck>(p => p.GetRequiredService<SecondSourceCheck>());
         AddServerChecks(services, settings, accounts);
+        services.AddHangCheck(settings, accounts);
         services.AddSingleton<NodeChecks>().AddHostedService(p => p.GetRequiredService<NodeChecks>());
     }
 

@@ -58,6 +58,14 @@ public sealed partial class RingAgent(
         return begun.Task;
     }
 
+    /// <summary>Completes when the loop has handled all earlier events, which shows that it does not hang.</summary>
+    public Task PassAsync()
+    {
+        var passed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _loop.PostRepeated(passed.SetResult);
+        return passed.Task;
+    }
+
     /// <summary>Must be called if somebody else set the server to read-only. It is opened again if it should be open.</summary>
     public void ServerWasClosed() => Enqueue(new AgentInput.WritesChanged(Open: false, Done: true));
 

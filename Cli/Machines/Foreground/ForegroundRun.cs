@@ -122,6 +122,7 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
             Doing($"Warning: {warning}");
         var duties = new NodeDuties(setup.Plan, this);
         var upkeep = new NodeUpkeep(this);
+        var watcher = new ProgramWatcher(output);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         Task[] work =
         [
@@ -130,6 +131,7 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
             RepeatAsync("Renewing certificates", upkeep.RenewCertificatesAsync, () => NodeUpkeep.CertificatePause, end.Token),
             RepeatAsync("Answering the daemon", upkeep.AnswerRequestsAsync, () => RequestPause, end.Token),
             RepeatAsync("Watching logs and programs", NodeUpkeep.WatchFilesAsync, () => NodeUpkeep.FilePause, end.Token),
+            RepeatAsync("Watching the programs", c => watcher.RunAsync(untilCalm: false, c), () => RequestPause, end.Token),
             RepeatAsync("Inviting peers", OfferAsync, () => RequestPause, end.Token),
             ReportAsync(setup.Plan, end.Token),
         ];

@@ -37,6 +37,9 @@ public sealed partial class RingJoin(
     /// <summary>The node has joined. From now on, <see cref="RingAgent.Report"/> has its state.</summary>
     public bool HasJoined { get; private set; }
 
+    /// <summary>It is copying the data of a member.</summary>
+    public bool IsCopying { get; private set; }
+
     /// <summary>What it does or waits for, as text.</summary>
     public string Doing { get; private set; } = "waiting for its own database server";
 
@@ -255,6 +258,7 @@ public sealed partial class RingJoin(
     {
         Report($"copying the data of {donor.Name}");
         var started = time.GetTimestamp();
+        IsCopying = true;
         try
         {
             var result = await data.CopyAsync(donor, stop);
@@ -280,6 +284,10 @@ public sealed partial class RingJoin(
             var more = AllowedAddresses.IsRefusal(e) ? $". {AllowedAddresses.Explanation}" : "";
             Report($"copying the data of {donor.Name} failed and begins again: {e.Message}{more}");
             return false;
+        }
+        finally
+        {
+            IsCopying = false;
         }
     }
 

@@ -1,0 +1,23 @@
+using Connect.RingDaemon.Ring;
+
+namespace Connect.RingDaemon.Checks;
+
+/// <summary>What a daemon knows about the other programs of its node: the answer to <c>GET /v1/vitals</c>. Only the watcher of the same
+/// machine and release reads it.</summary>
+public sealed record Vitals
+{
+    /// <summary>The programs that have a symptom.</summary>
+    public IReadOnlyDictionary<NodeProgram, Symptom> Symptoms { get; init; } = new Dictionary<NodeProgram, Symptom>();
+
+    /// <summary>The database server waits for a lock that somebody else's session may hold.</summary>
+    public bool WaitsForLock { get; init; }
+
+    /// <summary>The last process of the database server that has finished its start; null if none is known.</summary>
+    public string? StartedServer { get; init; }
+
+    /// <summary>The node copies the data of a member.</summary>
+    public bool IsCopying { get; init; }
+
+    /// <summary>A command has the lease for upgrades.</summary>
+    public bool IsUpgrading { get; init; }
+}

@@ -1,0 +1,126 @@
+using Connect.Node.Ring;
+
+namespace Connect.RingDaemon.Ring;
+
+/// <summary>What <see cref="RestartRule"/> wants for a program whose symptom has lasted.</summary>
+/// <param name="Restart">What to do, and to record afterwards.</param>
+/// <param name="Hold">Why nothing may be done now; null if it may.</param>
+public sealed record RestartVerdict(ProgramRestart Restart, string? Hold);
+
+/// <summary>
+/// Decides when a node restarts one of its programs (docs/operate/left-alone.md). Pure. It counts looks instead of time, so a paused
+/// machine adds one look to a silence, however long the pause was.
+/// </summary>
+/// <param name="node">The name of this node.</param>
+public sealed class RestartRule(string node)
+{
+    /// <summary>The looks with a symptom before the first restart. Each restart doubles them.</summary>
+    public const int Looks = 12;
+
+    /// <summary>Of one program within <see cref="Memory"/>.</summary>
+    public const int MaxRestarts = 3;
+
+    /// <summary>An older restart has helped, and counts no more.</summary>
+    public static readonly TimeSpan Memory = TimeSpan.FromDays(1);
+
+    private static readonly ProblemKind[] Losses =
+    [
+        ProblemKind.RowsLost,
+        ProblemKind.RowsDeleted,
+        ProblemKind.RowsRecovered,
+        ProblemKind.RowsNotInLogs,
+        ProblemKind.BoardLacksRows,
+    ];
+
+    private static readonly ProblemKind[] AccountFaults = [ProblemKind.CannotLogIn, ProblemKind.NoRights, ProblemKind.LimitedAccount];
+
+    private Dictionary<(string Process, Symptom Symptom), int> _counts = [];
+
+    /// <summary>The next step can have a verdict, so it needs <see cref="NodeSituation.Ring"/>.</summary>
+    public bool NeedsRing { get; private set; }
+
+    /// <summary>The least time between two looks.</summary>
+    /// <param name="restartAfterSeconds">The setting <c>daemon:restartAfterSeconds</c>.</param>
+    public static TimeSpan Interval(int restartAfterSeconds) => TimeSpan.FromSeconds((double)restartAfterSeconds / Looks);
+
+    /// <summary>Whether the problem is about an account that a database server refuses or limits.</summary>
+    public static bool IsAboutAccounts(RingProblem problem) => Array.IndexOf(AccountFaults, ProblemKind.Of(problem.Problem)) >= 0;
+
+    /// <param name="now">The machine's clock.</param>
+    /// <param name="interval">The time since the last step was at least this.</param>
+    /// <param name="looks">The programs that have a symptom now. For all others, counting begins again.</param>
+    /// <param name="situation">The node and its ring.</param>
+    /// <param name="earlier">The verdicts that were carried out, the latest last.</param>
+    /// <returns>Null if no symptom has lasted long enough.</returns>
+    public RestartVerdict? Step(
+        DateTimeOffset now,
+        TimeSpan interval,
+        IReadOnlyList<ProgramLook> looks,
+        NodeSituation situation,
+        IReadOnlyList<ProgramRestart> earlier
+    )
+    {
+        var before = _counts;
+        _counts = [];
+        NeedsRing = false;
+        RestartVerdict? verdict = null;
+        foreach (var look in looks.Where(look => !earlier.Any(one => one.GaveUp && one.Look.Process == look.Process)))
+        {
+            var restarts = earlier.Count(one => !one.GaveUp && one.Look.Program == look.Program && (now - one.At).Duration() < Memory);
+            var givesUp = restarts >= MaxRestarts;
+            var needed = givesUp ? Looks : Looks << restarts;
+            var key = (look.Process, look.Symptom);
+            // A hung program can wake a thread just when it is looked at, so one excuse does not undo all earlier looks.
+            var count = Math.Clamp(before.GetValueOrDefault(key) + (look.Excuse == Excuse.None ? 1 : -1), 0, needed);
+            if (count == needed && verdict is null)
+            {
+                verdict = new(new(now, look, (int)(interval * needed).TotalSeconds, givesUp), HoldOf(look, situation));
+                count -= Looks / 2; // the pause before the next verdict, if this one is not carried out
+            }
+            _counts[key] = count;
+            NeedsRing |= count >= needed - 1;
+        }
+        return verdict;
+    }
+
+    private string? HoldOf(ProgramLook look, NodeSituation situation) =>
+        situation switch
+        {
+            { IsInMaintenance: true } => "the node is in maintenance, or leaves the ring",
+            { IsUpgrading: true } => "an upgrade has not ended",
+            { IsCopying: true } => "the node is copying data",
+            { HasDiskFault: true } => "the disk is full, or the data folder cannot be used",
+            _ when situation.HasLostRows || ReportsLoss(situation.Ring) => "lost rows are reported",
+            // A hung daemon may have been the only one to ask.
+            { Ring: null } => look.Program == NodeProgram.Daemon ? null : "the state of the ring is unknown",
+            { Ring: { } ring } => look.Symptom == Symptom.BrokenAccounts ? WhyNeeded(ring) : null,
+        };
+
+    private static bool ReportsLoss(RingReport? ring) =>
+        ring is not null && ring.Problems.Concat(ring.Warnings).Any(found => Array.IndexOf(Losses, ProblemKind.Of(found.Problem)) >= 0);
+
+    /// <summary>Why the ring cannot do without this node now; null if it can. Nodes with the same symptom go in the order of their names.
+    /// Each has reported it for minutes before its turn, so they see each other.</summary>
+    private string? WhyNeeded(RingReport ring)
+    {
+        if (ring.Nodes.FirstOrDefault(one => one.Name == node) is not { } self)
+            return "the state of the ring is unknown";
+        if (self.State == NodeState.Joining)
+            return null;
+        NodeStatus[] others = [.. ring.Nodes.Where(one => one.Name != node && one.State != NodeState.Left)];
+        if (others.Length == 0 && TakesPosts(self))
+            return "it is the only node, and still takes posts";
+        if (Array.Find(others, one => one.State != NodeState.Alive || (TakesPosts(self) && !Serves(one))) is { } missing)
+            return $"{missing.Name} does not serve";
+        var first = Array.Find(others, one => string.CompareOrdinal(one.Name, node) < 0 && WaitsForRestart(one.Name));
+        return first is null ? null : $"{first.Name} restarts its database server first";
+
+        static bool TakesPosts(NodeStatus one) => one is { Writable: true, CannotWrite: null, Web.Up: true };
+
+        bool Serves(NodeStatus one) => TakesPosts(one) && (one.InLoadBalancer || ring.LoadBalancer.Kind == LoadBalancerKind.None);
+
+        bool WaitsForRestart(string name) =>
+            ring.Problems.Any(found => found.Node == name && IsAboutAccounts(found))
+            && !ring.Problems.Any(found => found.Node == name && ProblemKind.Of(found.Problem) == ProblemKind.RestartsGivenUp);
+    }
+}
