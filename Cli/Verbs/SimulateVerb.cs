@@ -28,6 +28,7 @@ internal static class SimulateVerb
         ("partitions", "partitions with minority: readonly", StoryDraw.Partitions),
         ("resets", "a binary log is reset", StoryDraw.Resets),
         ("administrator", "somebody changes servers by hand", StoryDraw.Administrator),
+        ("hangs", "programs hang, or only seem to, and no operator comes", StoryDraw.Hangs),
         ("clocks", "clocks jump on one node or on all", StoryDraw.WrongClocks),
         ("zones", "a zone loses its network, and then its power", StoryDraw.ZoneOutage),
         ("mtu", "the links of one node lose large packets", StoryDraw.WrongMtu),

@@ -324,6 +324,9 @@ public class RingSimulationTests
         Assert.True(result.Posted > 100 && result.Acknowledged >= share * result.Posted, $"{result.Acknowledged} of {result.Posted}");
     }
 
+    [Fact]
+    public Task Hung_programs_are_restarted_and_no_others_and_no_acknowledged_post_is_lost() => Hold(StoryDraw.Hangs, FewStories);
+
     /// <summary>The last node of two sees only half of the members, and not the first by name.</summary>
     [Fact]
     public async Task With_minority_readonly_the_last_node_of_two_admits_the_other_one_after_it_lost_its_data()

@@ -38,6 +38,7 @@ internal sealed class SimulatedDaemon : IAudit
         Settings = SettingsOf(gossip.Facts, ring.Story);
         Gossip.Viewed = view => _process!.Membership.Viewed(view);
         world.CutChanged += LookAround;
+        Watcher = new(this, ring);
         _process = new(this, ring);
     }
 
@@ -54,6 +55,8 @@ internal sealed class SimulatedDaemon : IAudit
     public SimulatedNode Gossip { get; }
 
     public SimulatedServer Server { get; }
+
+    public SimulatedWatcher Watcher { get; }
 
     public Power Power { get; private set; } = Power.Down;
 

@@ -254,6 +254,7 @@ internal sealed class SimulatedRing
         _daemons.Add(gossip.Name, daemon);
         server.PowerChanged += LookAround;
         daemon.PowerChanged += LookAround;
+        daemon.Watcher.Start();
         return daemon;
     }
 }

@@ -1,3 +1,4 @@
+using Connect.RingDaemon.Ring;
 using Connect.Simulator.Servers;
 
 namespace Connect.Simulator.Ring;
@@ -40,6 +41,9 @@ internal abstract class Checker(string rule)
 
     /// <summary>The server of a running daemon was started.</summary>
     public virtual void ServerStarted(SimulatedDaemon daemon) { }
+
+    /// <summary>A node is about to restart one of its programs.</summary>
+    public virtual void Restarting(SimulatedDaemon node, NodeProgram program) { }
 
     /// <summary>A node has left permanently.</summary>
     public virtual void Left(SimulatedDaemon daemon) { }

@@ -1,3 +1,4 @@
+using Connect.RingDaemon.Ring;
 using Connect.Simulator.Servers;
 
 namespace Connect.Simulator.Ring;
@@ -25,6 +26,7 @@ internal sealed class Checks
             new DeletedRowsStayAway(ring, story),
             new TransactionsKeepTheirOrder(),
             new SecondSourcesRun(ring, story),
+            new OnlyHungProgramsAreRestarted(ring, story),
         ];
 
     /// <summary>The first violation.</summary>
@@ -62,6 +64,8 @@ internal sealed class Checks
     public void Serves(SimulatedDaemon daemon, bool serving) => Tell(c => c.Serves(daemon, serving));
 
     public void ServerStarted(SimulatedDaemon daemon) => Tell(c => c.ServerStarted(daemon));
+
+    public void Restarting(SimulatedDaemon node, NodeProgram program) => Tell(c => c.Restarting(node, program));
 
     public void Left(SimulatedDaemon daemon) => Tell(c => c.Left(daemon));
 

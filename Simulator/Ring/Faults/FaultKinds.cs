@@ -63,6 +63,7 @@ internal static class FaultKinds
             Longest = Long,
             End = (ring, f) => ring[f.Node].DieAfterStatements(0),
         },
+        .. HangFaults.All,
         new("slow-disk", (ring, f) => Slow(ring[f.Node], commit: 300, answer: 150))
         {
             Longest = Long,

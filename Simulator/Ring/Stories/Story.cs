@@ -51,6 +51,9 @@ internal sealed record Story
     /// <summary>Each node also replicates from the source of its source.</summary>
     public bool SecondSource { get; init; }
 
+    /// <summary>The setting <c>daemon:restartAfterSeconds</c>; 0 if no program is restarted.</summary>
+    public int RestartAfter { get; init; }
+
     /// <summary>The faults, sorted by time.</summary>
     public ImmutableArray<Fault> Faults { get; init; } = [];
 

@@ -127,6 +127,32 @@ internal static class StoryDraw
         return story with { Faults = [.. story.Faults.Concat(careless).OrderBy(f => f.At)] };
     }
 
+    /// <summary>Three faults, one after the other, that no operator repairs: hangs, and silences that are none. Each has the time for the
+    /// longest wait before a restart.</summary>
+    public static Story Hangs(ulong seed)
+    {
+        var (story, chance) = (Of(seed, 2, 4), new Prng(seed ^ 0x48414E4753));
+        var (turn, silence) = (TimeSpan.FromSeconds(100), TimeSpan.FromSeconds(60));
+        string[] harmless = [HangFaults.PauseMachines, HangFaults.RecoverSlowly, HangFaults.OverloadServer, HangFaults.StallDisk];
+        List<Fault> faults = [];
+        for (var at = Quiet; at < 3 * turn; at += turn)
+        {
+            var node = $"n{1 + chance.Below(story.Nodes)}";
+            var hang = new Fault(at, OneOf(chance, HangFaults.HangServer, HangFaults.HangDaemon), node);
+            faults.AddRange(
+                chance.Below(5) switch
+                {
+                    0 => [hang],
+                    1 => [new(at, "maintain", node) { Lasts = silence }, hang with { At = at + Quiet }],
+                    2 => Enumerable.Range(1, story.Nodes).Select(n => new Fault(at, HangFaults.BreakAccounts, $"n{n}")).ToArray(),
+                    3 => [new(at, FaultKinds.LockTables, node) { Lasts = silence }],
+                    _ => [new(at, OneOf(chance, harmless), node) { Lasts = silence }],
+                }
+            );
+        }
+        return story with { RestartAfter = 12, Loss = 0.01, Lasts = 3 * turn, PostEvery = TimeSpan.FromSeconds(1), Faults = [.. faults] };
+    }
+
     /// <summary>One link that is cut for a minute, one way or both, in a ring that can be closed without it.</summary>
     public static Story OneCutLink(ulong seed)
     {

@@ -37,6 +37,7 @@ internal static class StoryText
                 $"acknowledge {story.Acknowledge}",
                 $"minority {story.Minority}",
                 .. story.SecondSource ? ["second-source yes"] : Array.Empty<string>(),
+                .. story.RestartAfter > 0 ? [$"restart-after {story.RestartAfter}"] : Array.Empty<string>(),
                 .. story.Faults.Select(fault => fault.ToString()),
             ]
         );
@@ -91,6 +92,7 @@ internal static class StoryText
             "duplicates" => story with { Duplicates = double.Parse(value, Plain) },
             "uneven-links" => story with { UnevenLinks = value == "yes" },
             "second-source" => story with { SecondSource = value == "yes" },
+            "restart-after" => story with { RestartAfter = int.Parse(value, NumberStyles.None, Plain) },
             "zones" => story with { Zones = int.Parse(value, Plain) },
             "skew" => story with { Skew = ReadSeconds(value) },
             "lasts" => story with { Lasts = ReadSeconds(value) },
