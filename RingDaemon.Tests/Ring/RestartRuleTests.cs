@@ -1,0 +1,142 @@
+using Connect.Node.Ring;
+using Connect.RingDaemon.Ring;
+
+namespace Connect.RingDaemon.Tests.Ring;
+
+public sealed class RestartRuleTests
+{
+    private static readonly TimeSpan Interval = RestartRule.Interval(120);
+    private static readonly ProgramLook SilentServer = new(NodeProgram.Database, "first", Symptom.Silent);
+    private static readonly ProgramLook BrokenAccounts = SilentServer with { Symptom = Symptom.BrokenAccounts };
+    private static readonly RingReport Three = new() { Nodes = [Serving("n1"), Serving("n2"), Serving("n3")] };
+
+    private readonly RestartRule _rule = new("n2");
+    private readonly List<ProgramRestart> _earlier = [];
+    private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
+
+    [Fact]
+    public void The_waits_double_and_after_three_restarts_it_gives_up_once()
+    {
+        var verdicts = Enumerable.Range(1, 4).Select(n => Until(SilentServer with { Process = $"{n}" }, new() { Ring = Three })!).ToList();
+        Assert.Equal([(120, false), (240, false), (480, false), (120, true)], verdicts.Select(v => (v.Restart.Seconds, v.Restart.GaveUp)));
+        Assert.Equal(DateTimeOffset.UnixEpoch.AddSeconds(960), _now);
+
+        _now += 2 * RestartRule.Memory;
+        Assert.Null(Until(SilentServer with { Process = "4" }, new() { Ring = Three }));
+        Assert.True(Until(SilentServer with { Process = "5" }, new() { Ring = Three }) is { Restart: { Seconds: 120, GaveUp: false } });
+    }
+
+    [Fact]
+    public void Restarts_of_another_program_do_not_lengthen_the_wait()
+    {
+        Until(SilentServer, new() { Ring = Three });
+        Assert.Equal(120, Until(new(NodeProgram.Board, "board", Symptom.Silent), new() { Ring = Three })!.Restart.Seconds);
+    }
+
+    [Fact]
+    public void An_answer_or_a_new_process_begins_the_wait_again_and_a_pause_of_the_machine_counts_as_one_look()
+    {
+        ProgramLook[][] interruptions = [[], [SilentServer with { Process = "second" }], []];
+        foreach (var interruption in interruptions)
+        {
+            for (var look = 1; look < RestartRule.Looks; look++)
+            {
+                _now += TimeSpan.FromHours(1);
+                Assert.Null(Step([SilentServer], new() { Ring = Three }));
+            }
+            Assert.Null(Step(interruption, new() { Ring = Three }));
+        }
+    }
+
+    [Theory]
+    [InlineData(Excuse.Busy)]
+    [InlineData(Excuse.WaitsForDisk)]
+    [InlineData(Excuse.WaitsForLock)]
+    [InlineData(Excuse.Starting)]
+    [InlineData(Excuse.Debugged)]
+    public void A_program_that_has_an_excuse_at_every_second_look_is_not_restarted(Excuse excuse)
+    {
+        for (var look = 0; look < 1000; look++)
+            Assert.Null(Step([SilentServer with { Excuse = look % 2 == 0 ? excuse : Excuse.None }], new() { Ring = Three }));
+    }
+
+    [Fact]
+    public void Nothing_is_restarted_while_work_or_data_is_at_risk_but_soon_afterwards()
+    {
+        RingProblem Found(ProblemKind kind) => new("n3", kind, "", "");
+        NodeSituation calm = new() { Ring = Three };
+        (NodeSituation, string)[] holds =
+        [
+            (calm with { IsInMaintenance = true }, "maintenance"),
+            (calm with { IsUpgrading = true }, "upgrade"),
+            (calm with { IsCopying = true }, "copying"),
+            (calm with { HasDiskFault = true }, "disk"),
+            (new() { HasLostRows = true }, "lost rows"),
+            (new() { Ring = Three with { Problems = [Found(ProblemKind.RowsDeleted.With("post"))] } }, "lost rows"),
+            (new() { Ring = Three with { Problems = [Found(ProblemKind.BoardLacksRows)] } }, "lost rows"),
+            (new() { Ring = Three with { Warnings = [Found(ProblemKind.RowsRecovered)] } }, "lost rows"),
+        ];
+        foreach (var program in Enum.GetValues<NodeProgram>())
+        {
+            var look = new ProgramLook(program, $"{program}", Symptom.Silent);
+            foreach (var (situation, reason) in holds)
+                Assert.Contains(reason, Until(look, situation)!.Hold, StringComparison.Ordinal);
+            var ended = _now;
+            Assert.Null(Until(look, calm)!.Hold);
+            Assert.Equal(TimeSpan.FromMinutes(1), _now - ended);
+        }
+    }
+
+    [Fact]
+    public void Without_a_status_only_the_daemon_is_restarted()
+    {
+        Assert.NotNull(Until(SilentServer, new())!.Hold);
+        Assert.Null(Until(new(NodeProgram.Daemon, "daemon", Symptom.Silent), new())!.Hold);
+    }
+
+    [Fact]
+    public void A_node_that_serves_restarts_only_while_all_others_serve_and_in_the_order_of_their_names()
+    {
+        RingProblem Refuses(string node) => new(node, ProblemKind.CannotLogIn.With("connect_daemon"), "", "");
+        string? HoldIn(RingReport ring)
+        {
+            _earlier.Clear();
+            return Until(BrokenAccounts, new() { Ring = ring })!.Hold;
+        }
+        var (n1, n2, away) = (Serving("n1"), Serving("n2"), Serving("n3") with { State = NodeState.Joining });
+        var gaveUp = new RingProblem("n1", ProblemKind.RestartsGivenUp.With("database server"), "", "");
+
+        Assert.Null(HoldIn(Three with { Problems = [Refuses("n2"), Refuses("n3")] }));
+        Assert.Equal("n1 restarts its database server first", HoldIn(Three with { Problems = [Refuses("n1"), Refuses("n2")] }));
+        Assert.Null(HoldIn(Three with { Problems = [Refuses("n1"), gaveUp, Refuses("n2")] }));
+        Assert.Equal("n3 does not serve", HoldIn(new() { Nodes = [n1, n2, away] }));
+        Assert.Equal("n1 does not serve", HoldIn(new() { Nodes = [n1 with { Writable = false }, n2] }));
+        Assert.Equal("n1 does not serve", HoldIn(Three with { LoadBalancer = new(LoadBalancerKind.Haproxy, Up: true) }));
+        Assert.Null(HoldIn(new() { Nodes = [n1, n2, away with { State = NodeState.Left }] }));
+        Assert.Equal("it is the only node, and still takes posts", HoldIn(new() { Nodes = [n2] }));
+        Assert.Null(HoldIn(new() { Nodes = [n2 with { Writable = false }] }));
+        Assert.Null(HoldIn(new() { Nodes = [n1, n2 with { State = NodeState.Joining }, away] }));
+    }
+
+    private static NodeStatus Serving(string name) =>
+        new()
+        {
+            Name = name,
+            State = NodeState.Alive,
+            Writable = true,
+            Web = new("", Up: true),
+        };
+
+    /// <summary>Like the watcher, it has the ring only if the rule has asked for it.</summary>
+    private RestartVerdict? Step(ProgramLook[] looks, NodeSituation situation)
+    {
+        _now += Interval;
+        var verdict = _rule.Step(_now, Interval, looks, _rule.NeedsRing ? situation : situation with { Ring = null }, _earlier);
+        if (verdict is { Hold: null })
+            _earlier.Add(verdict.Restart);
+        return verdict;
+    }
+
+    private RestartVerdict? Until(ProgramLook look, NodeSituation situation) =>
+        Enumerable.Range(0, 200).Select(_ => Step([look], situation)).FirstOrDefault(verdict => verdict is not null);
+}
