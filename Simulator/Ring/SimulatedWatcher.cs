@@ -80,6 +80,9 @@ internal sealed class SimulatedWatcher(SimulatedDaemon node, SimulatedRing ring)
             _ => [],
         };
 
+    /// <summary>A real daemon reports broken accounts until it has noticed that their server has ended.</summary>
+    private static bool IsAlive(SimulatedDaemon one) => one is { Power: Power.On, Report.Phase: Phase.Serving, Server.Power: Power.On };
+
     private RingReport Status() =>
         new()
         {
@@ -88,7 +91,7 @@ internal sealed class SimulatedWatcher(SimulatedDaemon node, SimulatedRing ring)
                 .. ring.Present.Select(one => new NodeStatus
                 {
                     Name = one.Name,
-                    State = one is { Power: Power.On, Report.Phase: Phase.Serving } ? NodeState.Alive : NodeState.Joining,
+                    State = IsAlive(one) ? NodeState.Alive : NodeState.Joining,
                     Writable = one is { Power: Power.On, Report.Writable: true },
                     Web = new("", Up: true),
                 }),
