@@ -33,9 +33,7 @@ public sealed class HangStories
 
         // Without both of its accounts, a new daemon cannot repair them.
         var (server, daemon) = (node.ProcessOf(NodeProgram.Database)!, node.Freeze(NodeProgram.Daemon));
-        var table = engine == "mysql" ? "mysql.user" : "mysql.global_priv";
-        var delete = $"DELETE FROM {table} WHERE user IN ('connect_daemon', 'connect_repair')";
-        await SqlAsync(node, $"SET sql_log_bin = 0; {delete}; FLUSH PRIVILEGES");
+        await SqlAsync(node, "SET sql_log_bin = 0; DROP USER connect_daemon, connect_repair");
         daemon.Send(Signal.Kill);
         await node.ReplacesAsync(NodeProgram.Database, server);
         await node.HealthyAsync();
