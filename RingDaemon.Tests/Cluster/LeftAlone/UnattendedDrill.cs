@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Local;
 using Connect.LoadTests.Harness;
 using Connect.Node.Ring;
@@ -60,13 +61,16 @@ public sealed partial class UnattendedDrill(ITestOutputHelper output)
             Kind("full disk", node => FillDiskAsync(node, mail)),
             Kind("power cut", node => CutPowerAsync(node, ring)),
         ];
+        var last = ring.Nodes[0];
         for (var n = 0; n < count; n++)
         {
             if (n % kinds.Length == 0)
                 chance.Shuffle(kinds);
-            var (fault, node) = (kinds[n % kinds.Length], ring.Nodes[chance.Next(ring.Nodes.Count)]);
-            output.WriteLine($"{DateTime.UtcNow:T} {fault.Name} on {UnattendedRing.NameOf(node)}, after {ring.Acknowledged} posts");
-            await fault.Run(node);
+            var fault = kinds[n % kinds.Length];
+            // The same finding twice within a minute would be one piece of news.
+            last = ring.Nodes.Except([last]).ElementAt(chance.Next(ring.Nodes.Count - 1));
+            output.WriteLine($"{DateTime.UtcNow:T} {fault.Name} on {UnattendedRing.NameOf(last)}, after {ring.Acknowledged} posts");
+            await fault.Run(last);
             await ring.WholeAsync();
             await ring.LetPassAsync(BetweenFaults);
         }
