@@ -6,6 +6,11 @@ namespace Connect.RingDaemon.Tests.Machines;
 [Trait("Run", "all")]
 public sealed class HungMachineStory(ITestOutputHelper output) : MachineStory(output)
 {
+    private const string WatcherState = """
+        set +e; systemctl status connect-watch.timer connect-watch.service; journalctl --unit connect-watch --lines 30
+        cat /var/lib/connect/server-process.json; ls /var/lib/connect
+        """;
+
     private static readonly (string Unit, string Name)[] Programs =
     [
         (Installation.DatabaseService, "database server"),
@@ -36,7 +41,11 @@ public sealed class HungMachineStory(ITestOutputHelper output) : MachineStory(ou
             var main = $"systemctl show --value --property MainPID {unit}";
             var frozen = await First.RunAsync(main);
             await First.RunAsync($"systemctl kill --signal STOP {unit}; connect health --live");
-            await UntilAsync(async () => await First.RunAsync(main) != frozen);
+            await Eventually.IsTrueAsync(
+                async () => await First.RunAsync(main) != frozen,
+                async () => $"{unit} is not restarted.\n{(await First.TryAsync(WatcherState)).Output}",
+                pause: TimeSpan.FromSeconds(1)
+            );
             await StatusAsync(First, status => status.Healthy && status.Warnings.Any(one => one.Problem == $"its {name} was restarted"));
         }
         await AllPostsAreAtAsync(First);

@@ -8,7 +8,8 @@ namespace Connect.RingDaemon.Health;
 public sealed record ThreadSample(string Name, char State, string WaitsIn);
 
 /// <summary>What /proc shows of a process on this machine. It has nothing of the process's memory.</summary>
-/// <param name="Identity">No other process has had the same, also not before a reboot.</param>
+/// <param name="Identity">Its id and its start time. The id of the boot is left out: in a container, a service with its own /proc can
+/// read another one.</param>
 /// <param name="Parent">The id of its parent.</param>
 /// <param name="Processor">The processor time that it has used.</param>
 /// <param name="PagesRead">How often it had to read a page of its memory from a disk.</param>
@@ -20,8 +21,6 @@ public sealed record ProcessSample(string Identity, int Parent, TimeSpan Process
     /// <summary>The unit of times in /proc (USER_HZ).</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
 
-    private static readonly string Boot = Read("/proc/sys/kernel/random/boot_id");
-
     /// <summary>Empty unless they were asked for.</summary>
     public IReadOnlyList<ThreadSample> Threads { get; init; } = [];
 
@@ -29,7 +28,7 @@ public sealed record ProcessSample(string Identity, int Parent, TimeSpan Process
     public static ProcessSample? Of(int process, bool withThreads = false) =>
         Fields(Read($"/proc/{process}/stat")) is { Length: > 19 } stat
             ? new(
-                Identity: $"{process} {stat[19]} {Boot}",
+                Identity: $"{process} {stat[19]}",
                 Parent: int.Parse(stat[1]),
                 Processor: Tick * (long.Parse(stat[11]) + long.Parse(stat[12])),
                 PagesRead: long.Parse(stat[9])
