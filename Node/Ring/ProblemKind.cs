@@ -16,7 +16,7 @@ public sealed class ProblemKind
         LostAddress = Add("has lost its address", "node-down"),
         ProgramDown = Add("… down", "program-down"),
         Restarted = Add("its … was restarted", "program-down"),
-        RestartsGivenUp = Add("its … is not restarted any more", "program-down"),
+        RestartsGivenUp = Add("its … is not restarted any more", "keeps-hanging"),
         Unwatched = Add("does not restart hung programs", "program-down"),
         NotReached = Add("cannot be reached from …", "network"),
         NoUdp = Add("no UDP packets from other nodes", "network"),
@@ -134,6 +134,7 @@ public sealed class ProblemKind
             CannotRenew,
             ReplacedPrograms,
             JobFails,
+            Unwatched,
             InMaintenance,
             Leaving,
             ReadOnly,
@@ -147,7 +148,7 @@ public sealed class ProblemKind
 
     /// <summary>The warnings that are sent once, as soon as they are reported. One must be reported for longer than
     /// <c>senderSettleSeconds</c>. With another reason it is news again, so its reason must not count days or minutes.</summary>
-    public static IReadOnlySet<ProblemKind> Announced { get; } = new HashSet<ProblemKind>();
+    public static IReadOnlySet<ProblemKind> Announced { get; } = new HashSet<ProblemKind> { Restarted };
 
     /// <summary>What <c>status</c> says, like <c>… cannot log in</c>.</summary>
     public string Name { get; }

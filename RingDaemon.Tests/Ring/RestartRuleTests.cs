@@ -15,15 +15,15 @@ public sealed class RestartRuleTests
     private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
 
     [Fact]
-    public void The_waits_double_and_after_three_restarts_it_gives_up_once()
+    public void The_waits_double_and_after_three_restarts_it_gives_up_for_a_day()
     {
         var verdicts = Enumerable.Range(1, 4).Select(n => Until(SilentServer with { Process = $"{n}" }, new() { Ring = Three })!).ToList();
         Assert.Equal([(120, false), (240, false), (480, false), (120, true)], verdicts.Select(v => (v.Restart.Seconds, v.Restart.GaveUp)));
         Assert.Equal(DateTimeOffset.UnixEpoch.AddSeconds(960), _now);
 
-        _now += 2 * RestartRule.Memory;
         Assert.Null(Until(SilentServer with { Process = "4" }, new() { Ring = Three }));
-        Assert.True(Until(SilentServer with { Process = "5" }, new() { Ring = Three }) is { Restart: { Seconds: 120, GaveUp: false } });
+        _now += RestartRule.Memory;
+        Assert.True(Until(SilentServer with { Process = "4" }, new() { Ring = Three }) is { Restart: { Seconds: 120, GaveUp: false } });
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class RestartRuleTests
             (calm with { IsInMaintenance = true }, "maintenance"),
             (calm with { IsUpgrading = true }, "upgrade"),
             (calm with { IsCopying = true }, "copying"),
-            (calm with { HasDiskFault = true }, "disk"),
+            (new() { Ring = Three with { Problems = [new("n2", ProblemKind.SilentDisk, "", "")] } }, "disk"),
             (new() { HasLostRows = true }, "lost rows"),
             (new() { Ring = Three with { Problems = [Found(ProblemKind.RowsDeleted.With("post"))] } }, "lost rows"),
             (new() { Ring = Three with { Problems = [Found(ProblemKind.BoardLacksRows)] } }, "lost rows"),
@@ -85,6 +85,14 @@ public sealed class RestartRuleTests
             Assert.Null(Until(look, calm)!.Hold);
             Assert.Equal(TimeSpan.FromMinutes(1), _now - ended);
         }
+    }
+
+    [Fact]
+    public void A_server_has_two_minutes_to_notice_that_its_disk_has_room_again()
+    {
+        Assert.Contains("disk is full", Until(SilentServer, new() { HasDiskFault = true, Ring = Three })!.Hold, StringComparison.Ordinal);
+        Assert.Equal("the disk was full a moment ago", Until(SilentServer, new() { Ring = Three })!.Hold);
+        Assert.Null(Until(SilentServer, new() { Ring = Three })!.Hold);
     }
 
     [Fact]
@@ -109,6 +117,7 @@ public sealed class RestartRuleTests
         Assert.Null(HoldIn(Three with { Problems = [Refuses("n2"), Refuses("n3")] }));
         Assert.Equal("n1 restarts its database server first", HoldIn(Three with { Problems = [Refuses("n1"), Refuses("n2")] }));
         Assert.Null(HoldIn(Three with { Problems = [Refuses("n1"), gaveUp, Refuses("n2")] }));
+        Assert.Null(HoldIn(Three with { Problems = [Refuses("n1") with { Fix = "connect password rotate" }, Refuses("n2")] }));
         Assert.Equal("n3 does not serve", HoldIn(new() { Nodes = [n1, n2, away] }));
         Assert.Equal("n1 does not serve", HoldIn(new() { Nodes = [n1 with { Writable = false }, n2] }));
         Assert.Equal("n1 does not serve", HoldIn(Three with { LoadBalancer = new(LoadBalancerKind.Haproxy, Up: true) }));

@@ -21,6 +21,7 @@ internal sealed class ProgramWatcher(TextWriter output)
         LongestWait = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<NodeProgram, ServiceProcesses> _processes = [];
+    private Dictionary<NodeProgram, int> _excused = [];
     private RestartRule? _rule;
     private Vitals? _vitals;
     private bool _isDaemonSilent;
@@ -61,9 +62,14 @@ internal sealed class ProgramWatcher(TextWriter output)
         {
             hold ??= await TryAsync(restart, earlier, cancel);
             if (hold is not null && hold != _lastHold)
-                Say(restart, $"The {restart.Name()} is not restarted, because {hold}. Its fault: {restart.Reason()}.");
+                Say(restart.Look.Program, $"The {restart.Name()} is not restarted, because {hold}. Its fault: {restart.Reason()}.");
             _lastHold = hold;
         }
+        _excused = looks
+            .Where(look => look.Excuse != Excuse.None)
+            .ToDictionary(look => look.Program, look => _excused.GetValueOrDefault(look.Program) + 1);
+        foreach (var look in looks.Where(look => _excused.GetValueOrDefault(look.Program) == RestartRule.Looks))
+            Say(look.Program, $"{ServiceProcesses.UnitOf(look.Program)} is silent, but not restarted. Its state: {look.Excuse}.");
         if (looks.Count == 0)
             _lastHold = null;
         return looks.Count > 0;
@@ -117,16 +123,17 @@ internal sealed class ProgramWatcher(TextWriter output)
         using var turn = TryTakeTurn();
         if (turn is null)
             return "another command changes this machine";
-        // First, so that a restart that could not be counted does not happen.
+        // First, so that nothing is restarted if the count cannot be written.
         var next = WatcherFiles.Restarts + ".new";
         var all = earlier.Append(restart).TakeLast(WatcherFiles.MaxRestarts);
         await File.WriteAllTextAsync(next, JsonSerializer.Serialize(all, DaemonJson.Options), cancel);
         var processes = _processes[restart.Look.Program];
-        Say(restart, $"The {restart.Name()} is {(restart.GaveUp ? "not restarted any more" : "restarted")}: {restart.Reason()}.");
+        var fate = restart.GaveUp ? "not restarted any more" : "being restarted";
+        Say(restart.Look.Program, $"The {restart.Name()} is {fate}: {restart.Reason()}.");
         if (restart.Look.Symptom == Symptom.Silent)
         {
             foreach (var line in processes.DescribeThreads())
-                Say(restart, line);
+                Say(restart.Look.Program, line);
         }
         // SIGKILL leaves no memory dump, which would have posts and secrets. The server recovers as after a power failure.
         if (restart is { GaveUp: false, Look.Symptom: Symptom.Silent } && !processes.Main.Send(Signal.Kill))
@@ -153,10 +160,10 @@ internal sealed class ProgramWatcher(TextWriter output)
     }
 
     /// <summary>Writes to the journal, or to the log that <c>connect run</c> keeps for the program.</summary>
-    private void Say(ProgramRestart about, string line)
+    private void Say(NodeProgram about, string line)
     {
         if (Installation.IsForeground)
-            new ServiceLog("watcher", new SupervisedService(ServiceProcesses.UnitOf(about.Look.Program)).LogFile, output).Write(line);
+            new ServiceLog("watcher", new SupervisedService(ServiceProcesses.UnitOf(about)).LogFile, output).Write(line);
         else
             output.WriteLine(line);
     }

@@ -15,6 +15,9 @@ namespace Connect.Cli.Machines;
 /// <summary>Finds out what can forbid a restart on this machine's node. It reads the daemon's files, because the daemon may hang.</summary>
 internal static class SituationReader
 {
+    /// <summary>Far more than the members of a ring need.</summary>
+    private const int MaxBytes = 1 << 20;
+
     /// <summary>A status waits for the members and programs that do not answer.</summary>
     private static readonly TimeSpan StatusTakes = TimeSpan.FromSeconds(15);
 
@@ -42,8 +45,16 @@ internal static class SituationReader
         // Not with a StateFile, which would rename a damaged file as root.
         T? Content<T>(string file)
             where T : class =>
-            Has(file) ? JsonSerializer.Deserialize<T>(File.ReadAllText(Path.Combine(state, file)), DaemonJson.Options) : null;
+            Has(file) ? JsonSerializer.Deserialize<T>(File.ReadAllText(Ordinary(Path.Combine(state, file))), DaemonJson.Options) : null;
     }
+
+    /// <summary>The daemon's user can put anything into its folder. A pipe or a device has no length. The limits of
+    /// <c>connect-watch.service</c> end a watcher that finds one later.</summary>
+    /// <exception cref="IOException">It exists, but is not a small ordinary file.</exception>
+    private static string Ordinary(string path) =>
+        new FileInfo(path) is { Exists: false } or { LinkTarget: null, Length: > 0 and <= MaxBytes }
+            ? path
+            : throw new IOException($"{path} is empty, too large, or not an ordinary file.");
 
     /// <summary>The status of the ring; null if no daemon answers.</summary>
     /// <param name="settings">The node's settings.</param>
@@ -52,8 +63,10 @@ internal static class SituationReader
     public static async Task<RingReport?> RingAsync(NodeSettings settings, bool fromOthers, CancellationToken cancel)
     {
         var ring = InstalledNode.Connect(TextWriter.Null);
+        var members = new MembershipStore(settings.Resolve(settings.StateFolder));
+        Ordinary(members.Path);
         var urls = fromOthers
-            ? new MembershipStore(settings.Resolve(settings.StateFolder))
+            ? members
                 .Load(out _)
                 .Where(member => member.Name != settings.Name && member.Liveness != Liveness.Left)
                 .Select(member => member.Facts.DaemonUrl)

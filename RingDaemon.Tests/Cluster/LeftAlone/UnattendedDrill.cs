@@ -73,15 +73,18 @@ public sealed partial class UnattendedDrill(ITestOutputHelper output)
             await fault.Run(last);
             await ring.WholeAsync();
             await ring.LetPassAsync(BetweenFaults);
+            Assert.True(_hangs == ring.Nodes.Sum(node => node.Restarts().Length), $"A restart had no hang.\n{WatcherLines(ring)}");
         }
 
         await ring.WholeAsync();
-        Assert.Equal(_hangs, ring.Nodes.Sum(node => node.Restarts().Length));
         output.WriteLine(string.Join('\n', mail.To(Owner).Select(message => message.Subject)));
         Assert.All(Findings(mail), finding => Assert.True(IsJustified(finding), $"The owner got a mail about: {finding}"));
 
         static (string, Func<ForegroundNode, Task>) Kind(string name, Func<ForegroundNode, Task> run) => (name, run);
     }
+
+    private static string WatcherLines(UnattendedRing ring) =>
+        string.Join('\n', ring.Nodes.SelectMany(node => node.Output.Split('\n')).Where(line => line.Contains("watcher  |")));
 
     private static int? Number(string name) => int.TryParse(Environment.GetEnvironmentVariable(name), out var number) ? number : null;
 

@@ -14,7 +14,6 @@ public sealed class HangCheck(
     StartedServer started,
     RingAgent agent,
     RestartReport report,
-    RingCommands commands,
     Func<IReadOnlyList<RingProblem>> problems
 ) : INodeCheck
 {
@@ -57,7 +56,6 @@ public sealed class HangCheck(
 
     private async Task<Vitals> LookAsync(CancellationToken cancel)
     {
-        started.Look();
         var (silent, waitsForLock) = await probes.LookAsync(cancel);
         var (now, interval) = (settings.Clock.GetTimestamp(), RestartRule.Interval(settings.Daemon.RestartAfterSeconds));
         _silentSince = silent.ToDictionary(program => program, program => _silentSince.GetValueOrDefault(program, now));
@@ -65,8 +63,7 @@ public sealed class HangCheck(
         var symptoms = silent
             .Where(program => settings.Clock.GetElapsedTime(_silentSince[program], now) >= interval)
             .ToDictionary(program => program, _ => Symptom.Silent);
-        var restart = commands.RestartDatabase(settings.Name);
-        if (problems().Any(found => found.Node == settings.Name && found.Fix == restart && RestartRule.IsAboutAccounts(found)))
+        if (problems().Any(found => found.Node == settings.Name && RestartRule.IsAboutAccounts(found)))
             symptoms.TryAdd(NodeProgram.Database, Symptom.BrokenAccounts);
         return new()
         {
@@ -94,7 +91,7 @@ public sealed class HangCheck(
         new(
             settings.Name,
             ProblemKind.Unwatched,
-            "its watcher has not looked at them for ten minutes",
+            "nothing has watched its programs for ten minutes",
             RingCommands.On(settings.Name, Installation.IsForeground ? RingCommands.RunAgain : "systemctl restart connect-watch.timer")
         );
 

@@ -2,6 +2,7 @@ using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Health;
 using Connect.RingDaemon.LoadBalancing;
+using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Ring;
 
 namespace Connect.RingDaemon.Checks;
@@ -13,10 +14,13 @@ public sealed class ProgramProbes(
     OwnServerWatch own,
     RingAgent agent,
     ILoadBalancer balancer,
-    ServerSilence sessions
+    ServerSilence sessions,
+    StartedServer started
 )
 {
     private static readonly TimeSpan AnswerTakes = TimeSpan.FromSeconds(2);
+
+    private ServerIdentity? _noted;
 
     /// <returns>The silent programs, and whether a lock can be the cause of the database server's silence.</returns>
     public async Task<(NodeProgram[] Silent, bool WaitsForLock)> LookAsync(CancellationToken cancel)
@@ -35,12 +39,21 @@ public sealed class ProgramProbes(
 
     private async Task<SessionFinding> ServerAsync(CancellationToken cancel)
     {
-        if (own.FaultBesidesTables is null)
+        // Each server that returns is asked for its identity again, so a working one costs no reading.
+        var identity = own.Identity;
+        if (own.FaultBesidesTables is null && ReferenceEquals(identity, _noted))
             return SessionFinding.Answers;
-        return await FindAsync(settings.LocalHost, settings.Database.Port, new MysqlGreeting(), cancel) switch
+        var process = started.ReadProcess();
+        var greeting = await FindAsync(settings.LocalHost, settings.Database.Port, new MysqlGreeting(), cancel);
+        if (greeting == Finding.Up && process is not null)
         {
-            Finding.Silent => SessionFinding.Stuck,
-            Finding.Up => await sessions.LookAsync(Task.Delay(AnswerTakes, settings.Clock, cancel)),
+            started.Note(process);
+            _noted = identity;
+        }
+        return (own.FaultBesidesTables, greeting) switch
+        {
+            (not null, Finding.Silent) => SessionFinding.Stuck,
+            (not null, Finding.Up) => await sessions.LookAsync(Task.Delay(AnswerTakes, settings.Clock, cancel)),
             _ => SessionFinding.Answers,
         };
     }

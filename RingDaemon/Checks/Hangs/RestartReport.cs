@@ -16,8 +16,6 @@ public sealed class RestartReport(NodeSettings settings, StoredNote<ProgramResta
     /// <summary>How long <c>status</c> shows a restart. That is enough to send an alert, and the audit log keeps it.</summary>
     private static readonly TimeSpan Shown = TimeSpan.FromHours(1);
 
-    private ProgramRestart[] _givenUp = [];
-
     /// <summary>Writes the restarts to the audit log that it does not have yet.</summary>
     public void Add(IEnumerable<ProgramRestart> restarts)
     {
@@ -37,16 +35,13 @@ public sealed class RestartReport(NodeSettings settings, StoredNote<ProgramResta
     {
         var (all, now) = (known.Current ?? [], settings.Clock.Machine);
         var latest = faulty.Select(program => all.LastOrDefault(one => one.Look.Program == program)).OfType<ProgramRestart>();
-        // After the program has worked again, a later hang is a new one.
-        _givenUp = [.. latest.Where(one => one.GaveUp && (IsRecent(one) || _givenUp.Contains(one)))];
-        var restarted = all.Where(one => !one.GaveUp && IsRecent(one)).GroupBy(one => one.Look.Program);
-        return new([.. _givenUp.Select(Problem)], [.. restarted.Select(same => Warning(same.Last()))]);
-
-        bool IsRecent(ProgramRestart restart) => (now - restart.At).Duration() < Shown;
+        var givenUp = latest.Where(one => one.GaveUp && one.Counts(now));
+        var restarted = all.Where(one => !one.GaveUp && (now - one.At).Duration() < Shown).GroupBy(one => one.Look.Program);
+        return new([.. givenUp.Select(Problem)], [.. restarted.Select(same => Warning(same.Last()))]);
     }
 
     private RingProblem Warning(ProgramRestart restart) =>
-        new(settings.Name, ProblemKind.Restarted.With(restart.Name()), $"{restart.Reason()}, until {restart.At.UtcDateTime:u}", "");
+        new(settings.Name, ProblemKind.Restarted.With(restart.Name()), $"at {restart.At.UtcDateTime:u}, because {restart.Reason()}", "");
 
     private RingProblem Problem(ProgramRestart restart) =>
         new(

@@ -44,5 +44,5 @@ public enum Excuse
 }
 
 /// <summary>A program that had a symptom at one look.</summary>
-/// <param name="Process">Identifies its process. A later one never has the same value.</param>
+/// <param name="Process">Tells its process from all others since the machine has started.</param>
 public sealed record ProgramLook(NodeProgram Program, string Process, Symptom Symptom, Excuse Excuse = Excuse.None);

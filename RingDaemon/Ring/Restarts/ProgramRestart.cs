@@ -7,6 +7,9 @@ namespace Connect.RingDaemon.Ring;
 /// <param name="GaveUp">It was not restarted, because earlier restarts did not help.</param>
 public sealed record ProgramRestart(DateTimeOffset At, ProgramLook Look, int Seconds, bool GaveUp)
 {
+    /// <summary>Whether it is younger than <see cref="RestartRule.Memory"/>.</summary>
+    public bool Counts(DateTimeOffset now) => (now - At).Duration() < RestartRule.Memory;
+
     /// <summary>Like <c>database server</c>.</summary>
     public string Name() =>
         Look.Program switch

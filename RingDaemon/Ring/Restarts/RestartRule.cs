@@ -20,8 +20,11 @@ public sealed class RestartRule(string node)
     /// <summary>Of one program within <see cref="Memory"/>.</summary>
     public const int MaxRestarts = 3;
 
-    /// <summary>An older restart has helped, and counts no more.</summary>
+    /// <summary>An older restart counts no more. After this time, a node that has given up tries again.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromDays(1);
+
+    /// <summary>A server that has found its disk full sleeps for a minute before it tries again, and is silent meanwhile.</summary>
+    private static readonly TimeSpan AfterFullDisk = TimeSpan.FromMinutes(2);
 
     private static readonly ProblemKind[] Losses =
     [
@@ -35,6 +38,7 @@ public sealed class RestartRule(string node)
     private static readonly ProblemKind[] AccountFaults = [ProblemKind.CannotLogIn, ProblemKind.NoRights, ProblemKind.LimitedAccount];
 
     private Dictionary<(string Process, Symptom Symptom), int> _counts = [];
+    private TimeSpan _diskExcuses;
 
     /// <summary>The next step can have a verdict, so it needs <see cref="NodeSituation.Ring"/>.</summary>
     public bool NeedsRing { get; private set; }
@@ -43,8 +47,12 @@ public sealed class RestartRule(string node)
     /// <param name="restartAfterSeconds">The setting <c>daemon:restartAfterSeconds</c>.</param>
     public static TimeSpan Interval(int restartAfterSeconds) => TimeSpan.FromSeconds((double)restartAfterSeconds / Looks);
 
-    /// <summary>Whether the problem is about an account that a database server refuses or limits.</summary>
-    public static bool IsAboutAccounts(RingProblem problem) => Array.IndexOf(AccountFaults, ProblemKind.Of(problem.Problem)) >= 0;
+    /// <summary>Whether the problem is about an account that a restart of its node's server restores. The fix tells it from those that
+    /// need other passwords or settings.</summary>
+    public static bool IsAboutAccounts(RingProblem problem) =>
+        Array.IndexOf(AccountFaults, ProblemKind.Of(problem.Problem)) >= 0
+        && !problem.Fix.Contains("password rotate", StringComparison.Ordinal)
+        && !problem.Fix.Contains("membersOnly", StringComparison.Ordinal);
 
     /// <param name="now">The machine's clock.</param>
     /// <param name="interval">The time since the last step was at least this.</param>
@@ -62,11 +70,12 @@ public sealed class RestartRule(string node)
     {
         var before = _counts;
         _counts = [];
+        _diskExcuses = situation.HasDiskFault ? AfterFullDisk : _diskExcuses - interval;
         NeedsRing = false;
         RestartVerdict? verdict = null;
-        foreach (var look in looks.Where(look => !earlier.Any(one => one.GaveUp && one.Look.Process == look.Process)))
+        foreach (var look in looks.Where(look => !earlier.Any(one => one.GaveUp && one.Counts(now) && IsSame(one.Look, look))))
         {
-            var restarts = earlier.Count(one => !one.GaveUp && one.Look.Program == look.Program && (now - one.At).Duration() < Memory);
+            var restarts = earlier.Count(one => !one.GaveUp && one.Look.Program == look.Program && one.Counts(now));
             var givesUp = restarts >= MaxRestarts;
             var needed = givesUp ? Looks : Looks << restarts;
             var key = (look.Process, look.Symptom);
@@ -81,6 +90,8 @@ public sealed class RestartRule(string node)
             NeedsRing |= count >= needed - 1;
         }
         return verdict;
+
+        static bool IsSame(ProgramLook one, ProgramLook other) => one.Process == other.Process && one.Symptom == other.Symptom;
     }
 
     private string? HoldOf(ProgramLook look, NodeSituation situation) =>
@@ -90,11 +101,16 @@ public sealed class RestartRule(string node)
             { IsUpgrading: true } => "an upgrade has not ended",
             { IsCopying: true } => "the node is copying data",
             { HasDiskFault: true } => "the disk is full, or the data folder cannot be used",
+            _ when _diskExcuses > TimeSpan.Zero => "the disk was full a moment ago",
+            { Ring: { } ring } when Reports(ring, node, ProblemKind.SilentDisk) => "the disk does not respond",
             _ when situation.HasLostRows || ReportsLoss(situation.Ring) => "lost rows are reported",
             // A hung daemon may have been the only one to ask.
             { Ring: null } => look.Program == NodeProgram.Daemon ? null : "the state of the ring is unknown",
             { Ring: { } ring } => look.Symptom == Symptom.BrokenAccounts ? WhyNeeded(ring) : null,
         };
+
+    private static bool Reports(RingReport ring, string name, ProblemKind kind) =>
+        ring.Problems.Any(found => found.Node == name && found.Problem == kind.Name);
 
     private static bool ReportsLoss(RingReport? ring) =>
         ring is not null && ring.Problems.Concat(ring.Warnings).Any(found => Array.IndexOf(Losses, ProblemKind.Of(found.Problem)) >= 0);
@@ -121,6 +137,6 @@ public sealed class RestartRule(string node)
 
         bool WaitsForRestart(string name) =>
             ring.Problems.Any(found => found.Node == name && IsAboutAccounts(found))
-            && !ring.Problems.Any(found => found.Node == name && ProblemKind.Of(found.Problem) == ProblemKind.RestartsGivenUp);
+            && !Reports(ring, name, ProblemKind.RestartsGivenUp.With("database server"));
     }
 }
