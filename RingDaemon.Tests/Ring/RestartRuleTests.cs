@@ -70,6 +70,7 @@ public sealed class RestartRuleTests
             (calm with { IsInMaintenance = true }, "maintenance"),
             (calm with { IsUpgrading = true }, "upgrade"),
             (calm with { IsCopying = true }, "copying"),
+            (calm with { HasDiskFault = true }, "disk"),
             (new() { Ring = Three with { Problems = [new("n2", ProblemKind.SilentDisk, "", "")] } }, "disk"),
             (new() { HasLostRows = true }, "lost rows"),
             (new() { Ring = Three with { Problems = [Found(ProblemKind.RowsDeleted.With("post"))] } }, "lost rows"),
@@ -85,14 +86,6 @@ public sealed class RestartRuleTests
             Assert.Null(Until(look, calm)!.Hold);
             Assert.Equal(TimeSpan.FromMinutes(1), _now - ended);
         }
-    }
-
-    [Fact]
-    public void A_server_has_two_minutes_to_notice_that_its_disk_has_room_again()
-    {
-        Assert.Contains("disk is full", Until(SilentServer, new() { HasDiskFault = true, Ring = Three })!.Hold, StringComparison.Ordinal);
-        Assert.Equal("the disk was full a moment ago", Until(SilentServer, new() { Ring = Three })!.Hold);
-        Assert.Null(Until(SilentServer, new() { Ring = Three })!.Hold);
     }
 
     [Fact]

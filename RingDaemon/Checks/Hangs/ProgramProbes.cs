@@ -20,7 +20,11 @@ public sealed class ProgramProbes(
 {
     private static readonly TimeSpan AnswerTakes = TimeSpan.FromSeconds(2);
 
+    /// <summary>A server that has found its disk full sleeps for a minute before it tries again, and is silent meanwhile.</summary>
+    private static readonly TimeSpan AfterFullDisk = TimeSpan.FromMinutes(2);
+
     private ServerIdentity? _noted;
+    private long? _diskFaultAt;
 
     /// <returns>The silent programs, and whether a lock can be the cause of the database server's silence.</returns>
     public async Task<(NodeProgram[] Silent, bool WaitsForLock)> LookAsync(CancellationToken cancel)
@@ -39,6 +43,10 @@ public sealed class ProgramProbes(
 
     private async Task<SessionFinding> ServerAsync(CancellationToken cancel)
     {
+        if (own.Disk is not null)
+            _diskFaultAt = settings.Clock.GetTimestamp();
+        if (_diskFaultAt is { } at && settings.Clock.GetElapsedTime(at) < AfterFullDisk)
+            return SessionFinding.Answers;
         // Each server that returns is asked for its identity again, so a working one costs no reading.
         var identity = own.Identity;
         if (own.FaultBesidesTables is null && ReferenceEquals(identity, _noted))

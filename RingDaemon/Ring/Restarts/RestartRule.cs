@@ -23,9 +23,6 @@ public sealed class RestartRule(string node)
     /// <summary>An older restart counts no more. After this time, a node that has given up tries again.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromDays(1);
 
-    /// <summary>A server that has found its disk full sleeps for a minute before it tries again, and is silent meanwhile.</summary>
-    private static readonly TimeSpan AfterFullDisk = TimeSpan.FromMinutes(2);
-
     private static readonly ProblemKind[] Losses =
     [
         ProblemKind.RowsLost,
@@ -38,7 +35,6 @@ public sealed class RestartRule(string node)
     private static readonly ProblemKind[] AccountFaults = [ProblemKind.CannotLogIn, ProblemKind.NoRights, ProblemKind.LimitedAccount];
 
     private Dictionary<(string Process, Symptom Symptom), int> _counts = [];
-    private TimeSpan _diskExcuses;
 
     /// <summary>The next step can have a verdict, so it needs <see cref="NodeSituation.Ring"/>.</summary>
     public bool NeedsRing { get; private set; }
@@ -70,7 +66,6 @@ public sealed class RestartRule(string node)
     {
         var before = _counts;
         _counts = [];
-        _diskExcuses = situation.HasDiskFault ? AfterFullDisk : _diskExcuses - interval;
         NeedsRing = false;
         RestartVerdict? verdict = null;
         foreach (var look in looks.Where(look => !earlier.Any(one => one.GaveUp && one.Counts(now) && IsSame(one.Look, look))))
@@ -101,7 +96,6 @@ public sealed class RestartRule(string node)
             { IsUpgrading: true } => "an upgrade has not ended",
             { IsCopying: true } => "the node is copying data",
             { HasDiskFault: true } => "the disk is full, or the data folder cannot be used",
-            _ when _diskExcuses > TimeSpan.Zero => "the disk was full a moment ago",
             { Ring: { } ring } when Reports(ring, node, ProblemKind.SilentDisk) => "the disk does not respond",
             _ when situation.HasLostRows || ReportsLoss(situation.Ring) => "lost rows are reported",
             // A hung daemon may have been the only one to ask.
