@@ -87,6 +87,8 @@ internal sealed class ProgramWatcher(TextWriter output)
         }
         catch (Exception e) when (e is DaemonUnreachableException or DaemonRefusedException)
         {
+            // The lease of an upgrade ends by itself, but a silent daemon cannot say so. This node's own upgrade has a file.
+            _vitals = _vitals is null ? null : _vitals with { IsUpgrading = false };
             // A refused connection, a wrong certificate and an error are no silence.
             _isDaemonSilent = e.InnerException is OperationCanceledException || e.GetBaseException() is TimeoutException;
             return _isDaemonSilent ? new Dictionary<NodeProgram, Symptom> { [NodeProgram.Daemon] = Symptom.Silent } : [];

@@ -64,7 +64,8 @@ internal static class SituationReader
     {
         var ring = InstalledNode.Connect(TextWriter.Null);
         var members = new MembershipStore(settings.Resolve(settings.StateFolder));
-        Ordinary(members.Path);
+        if (fromOthers)
+            Ordinary(members.Path);
         var urls = fromOthers
             ? members
                 .Load(out _)

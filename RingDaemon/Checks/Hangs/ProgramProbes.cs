@@ -45,8 +45,6 @@ public sealed class ProgramProbes(
     {
         if (own.Disk is not null)
             _diskFaultAt = settings.Clock.GetTimestamp();
-        if (_diskFaultAt is { } at && settings.Clock.GetElapsedTime(at) < AfterFullDisk)
-            return SessionFinding.Answers;
         // Each server that returns is asked for its identity again, so a working one costs no reading.
         var identity = own.Identity;
         if (own.FaultBesidesTables is null && ReferenceEquals(identity, _noted))
@@ -58,6 +56,8 @@ public sealed class ProgramProbes(
             started.Note(process);
             _noted = identity;
         }
+        if (_diskFaultAt is { } at && settings.Clock.GetElapsedTime(at) < AfterFullDisk)
+            return SessionFinding.Answers;
         return (own.FaultBesidesTables, greeting) switch
         {
             (not null, Finding.Silent) => SessionFinding.Stuck,
