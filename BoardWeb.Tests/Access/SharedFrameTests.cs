@@ -30,8 +30,27 @@ public sealed class SharedFrameTests(MariaDbStage ring)
         {
             var (parent, slug) = (NewWord(), NewWord());
             string[] people = [reader.Name];
-            await mona.CallAsync("POST channels", new { slug = parent, title = $"About {parent}", audience = "people", people });
-            await mona.CallAsync("POST channels", new { slug, title = $"About {slug}", audience = "people", people, parent });
+            await mona.CallAsync(
+                "POST channels",
+                new
+                {
+                    slug = parent,
+                    title = $"About {parent}",
+                    audience = "people",
+                    people,
+                }
+            );
+            await mona.CallAsync(
+                "POST channels",
+                new
+                {
+                    slug,
+                    title = $"About {slug}",
+                    audience = "people",
+                    people,
+                    parent,
+                }
+            );
             var (brief, _) = await mona.TopicAsync(slug, $"Short {slug}");
             var (longer, _) = await mona.TopicAsync(slug, $"Long {slug}");
             for (var i = 1; i < Timeline.MinPosts; i++)
@@ -64,7 +83,15 @@ public sealed class SharedFrameTests(MariaDbStage ring)
             using var writer = await TestAccount.NewAsync(ring, ring.A);
             var title = NewWord();
             string[] to = [reader.Name];
-            await writer.CallAsync("POST conversations", new { to, title, body = $"Hello {title}" });
+            await writer.CallAsync(
+                "POST conversations",
+                new
+                {
+                    to,
+                    title,
+                    body = $"Hello {title}",
+                }
+            );
             return new(reader, "/messages", [title, writer.Name]);
         }
     }

@@ -75,10 +75,8 @@ public sealed class SearchIndexTests(MariaDbStage stage)
             connection.Execute("INSERT INTO unread VALUES (@id)", new { id = Uuid7.ToBytes(posts[2]) });
         }
 
-        await using var board = await BoardNode.StartAsync(
-            stage.Server,
-            "n9",
-            s => (s.Web.SearchFile, s.Posts.NewMembers) = (IndexFile, new() { Wait = 4 })
+        await using var board = await BoardNode.StartAsync(stage.Server, "n9", s =>
+            (s.Web.SearchFile, s.Posts.NewMembers) = (IndexFile, new() { Wait = 4 })
         );
         var indexer = board.Service<SearchIndexer>();
         var account = (await stage.A.Service<AccountReader>().NamedAsync(ann.Name, default))[0];

@@ -12,9 +12,7 @@ internal static class UpkeepVerb
     {
         var command = new Command("upkeep", "Renew this machine's certificates if due, and do what restart asks. systemd runs it.");
         Examples.Add(command, ("./connect upkeep", "what connect-upkeep.service does every hour, and when the daemon asks"));
-        command.SetAction(
-            (parse, cancel) =>
-                ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, async progress =>
+        command.SetAction((parse, cancel) => ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, async progress =>
                 {
                     if (!Installation.IsForeground)
                         Preconditions.RequireSystem();
@@ -22,8 +20,7 @@ internal static class UpkeepVerb
                     await upkeep.AnswerRequestsAsync(cancel);
                     await upkeep.RenewCertificatesAsync(cancel);
                     return ExitCodes.Done;
-                })
-        );
+                }));
         return command;
     }
 }

@@ -31,9 +31,8 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
     private static readonly ConcurrentDictionary<(bool IsBoard, string? CaFile, DateTime Written), HttpClient> Clients = new();
 
     private HttpClient Http =>
-        Clients.GetOrAdd(
-            (IsBoard, caFile, string.IsNullOrEmpty(caFile) ? default : File.GetLastWriteTimeUtc(caFile)),
-            key => Connect(key.IsBoard ? new() : ClusterTls.Trust(key.CaFile))
+        Clients.GetOrAdd((IsBoard, caFile, string.IsNullOrEmpty(caFile) ? default : File.GetLastWriteTimeUtc(caFile)), key =>
+            Connect(key.IsBoard ? new() : ClusterTls.Trust(key.CaFile))
         );
 
     /// <summary>True for the API of a board. Its certificate is for users, so the authorities of this system are trusted.</summary>

@@ -182,9 +182,7 @@ public sealed partial class RingCommands
 
     /// <summary>What renews the certificate authority of the whole ring.</summary>
     public string RenewAuthority(string node) =>
-        IsInstalled
-            ? VerbOn(node, "tls renew")
-            : "renew it with './connect tls renew --folder CA_FOLDER' and install ca.crt on all nodes";
+        IsInstalled ? VerbOn(node, "tls renew") : "renew it with './connect tls renew --folder CA_FOLDER' and install ca.crt on all nodes";
 
     /// <summary>The command that runs a statement as the superuser of a node's database server.</summary>
     public string Sql(string node, string statement) =>

@@ -273,7 +273,14 @@ public sealed class TwoBoardsTests : IDisposable
             get
             {
                 var parts = OptionalSettings.Of(Settings.Current);
-                NodeBackup[] nodes = [new() { AllowsProblems = true, Sender = new() { Takeover = Watch.Report } }];
+                NodeBackup[] nodes =
+                [
+                    new()
+                    {
+                        AllowsProblems = true,
+                        Sender = new() { Takeover = Watch.Report },
+                    },
+                ];
                 return new RingReport().WithTakeover(parts.IsSilent, parts.Takeover, nodes, RingCommands.InFolder("/ring"));
             }
         }

@@ -69,10 +69,10 @@ public sealed partial class LifetimeTests
 
     [GeneratedRegex(
         """
-        new\ CertificateRequest\( | \b(ECDsa|ECDiffieHellman|RSA|Aes)\.Create\( | \.CreateNewKey\( | ClusterKeys\.Derive\(
-        | RandomNumberGenerator\.(GetBytes|GetHexString|GetString|Fill) | openssl\ (req|gen|rand|ecparam)
-        | File\.Append | FileMode\.Append | append:\ true | =(append|file):/var | \.log("|\s*$)
-        """,
+            new\ CertificateRequest\( | \b(ECDsa|ECDiffieHellman|RSA|Aes)\.Create\( | \.CreateNewKey\( | ClusterKeys\.Derive\(
+            | RandomNumberGenerator\.(GetBytes|GetHexString|GetString|Fill) | openssl\ (req|gen|rand|ecparam)
+            | File\.Append | FileMode\.Append | append:\ true | =(append|file):/var | \.log("|\s*$)
+            """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.Multiline
     )]
     private static partial Regex Making();

@@ -36,7 +36,12 @@ public sealed class RestartRuleTests
     [Fact]
     public void An_answer_or_a_new_process_begins_the_wait_again_and_a_pause_of_the_machine_counts_as_one_look()
     {
-        ProgramLook[][] interruptions = [[], [SilentServer with { Process = "second" }], []];
+        ProgramLook[][] interruptions =
+        [
+            [],
+            [SilentServer with { Process = "second" }],
+            [],
+        ];
         foreach (var interruption in interruptions)
         {
             for (var look = 1; look < RestartRule.Looks; look++)

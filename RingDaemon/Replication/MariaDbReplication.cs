@@ -154,9 +154,8 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
 
     private protected override void Filter(DbConnection connection, ReplicationFilter filter)
     {
-        _channels.Stop(
-            connection,
-            () => StopReplication(connection, "STOP SLAVE; STOP ALL SLAVES", (beside, _) => EndForeignChange(beside))
+        _channels.Stop(connection, () =>
+            StopReplication(connection, "STOP SLAVE; STOP ALL SLAVES", (beside, _) => EndForeignChange(beside))
         );
         RemoveSecond(connection);
         SetFilter(connection, filter);

@@ -49,7 +49,12 @@ internal sealed class MatchFinder(IndexReader index, SearchQuery query, SearchSc
     private static IEnumerable<SearchTerm[]> Needed(SearchQuery query)
     {
         var required = query.Wanted.Where(term => term.IsExact || !query.MatchesSome).ToList();
-        return required.Count == 0 && query.Wanted.Count > 0 ? [[.. query.Wanted]] : required.Chunk(1);
+        return required.Count == 0 && query.Wanted.Count > 0
+            ?
+            [
+                [.. query.Wanted],
+            ]
+            : required.Chunk(1);
     }
 
     /// <summary>In the order of their rows. They have the forms of any language, and can have unwanted terms.</summary>

@@ -93,7 +93,15 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
         // Posts cannot be found only by what they do not contain.
         return wanted.Count == 0 && (filters.IsEmpty || unwanted.Count > 0 && !filters.HasNames)
             ? (null, T["SearchNoWord"])
-            : (new(wanted, unwanted, filters) { Text = text, Typed = terms, TextWithoutDashes = withoutDashes }, null);
+            : (
+                new(wanted, unwanted, filters)
+                {
+                    Text = text,
+                    Typed = terms,
+                    TextWithoutDashes = withoutDashes,
+                },
+                null
+            );
     }
 
     /// <summary>True if the sign can have a meaning in a search.</summary>

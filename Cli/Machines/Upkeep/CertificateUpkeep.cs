@@ -60,7 +60,11 @@ internal sealed class CertificateUpkeep(IRingProgress progress)
             return;
         var settings = NodeSettings.Load(Installation.SettingsFile);
         // The own certificate comes first, because a member can take long to answer.
-        await EachAsync([() => ExtendIfDueAsync(settings, cancel), .. Loads(settings, cancel), () => AdoptAsync(settings, isAsked, cancel)]);
+        await EachAsync([
+            () => ExtendIfDueAsync(settings, cancel),
+            .. Loads(settings, cancel),
+            () => AdoptAsync(settings, isAsked, cancel),
+        ]);
     }
 
     private async Task AdoptAsync(NodeSettings settings, bool isAsked, CancellationToken cancel)

@@ -27,7 +27,8 @@ public sealed class StartedServer(NodeSettings settings, StoredNote<string> note
     {
         try
         {
-            return settings.Database.DataFolder is { } folder
+            return
+                settings.Database.DataFolder is { } folder
                 && int.TryParse(System.IO.File.ReadAllText(Path.Combine(settings.Resolve(folder), OptionFile.ProcessFile)), out var id)
                 ? ProcessSample.Of(id)?.Identity
                 : null;
