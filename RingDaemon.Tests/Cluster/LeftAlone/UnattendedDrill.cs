@@ -50,7 +50,7 @@ public sealed partial class UnattendedDrill(ITestOutputHelper output)
         using var clocks = await SteppedClocks.CreateAsync([], TestContext.Current.CancellationToken);
         await using var ring = new UnattendedRing(engine, clocks);
         string[] server = ["mail:host=127.0.0.1", $"mail:port={mail.Port}", "mail:tls=none", "mail:from=board@example.org"];
-        await ring.UpAsync([.. server, $"alertAddresses={Owner}", "alertAfterSeconds=6"]);
+        await ring.UpAsync([.. server, "mail:boardUrl=https://board.example", $"alertAddresses={Owner}", "alertAfterSeconds=6"]);
         await ring.WholeAsync();
 
         // Each round has every kind once.
