@@ -104,9 +104,13 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
 
     private int[] CountMatching()
     {
+        // The cursor shows these counts, so a term that no result has is not counted.
+        var used = 0u;
+        for (var i = 0; i < _topics.Count && (used & _wanted) != _wanted; i++)
+            used |= IsFound(_topics[i]) ? _topics[i].Terms : 0;
         var matching = new int[_weights.Length];
         for (var i = 0; i < _topics.Count; i++)
-        for (var terms = _topics[i].Terms & _wanted; terms != 0; terms &= terms - 1)
+        for (var terms = _topics[i].Terms & _wanted & used; terms != 0; terms &= terms - 1)
             matching[BitOperations.TrailingZeroCount(terms)]++;
         return matching;
     }
