@@ -5,14 +5,19 @@ log_of() { printf '%s/%s' "$logs" "${1//[^A-Za-z0-9.]/-}"; }
 
 # group NAME PROGRAM ARGUMENTS...   Runs a group to its end; `count` says how it went.
 group() {
-  local log start=$SECONDS code=0 program=$2 allowed=$limit
+  local log start=$SECONDS code=0 program=$2 allowed=$limit signal=TERM
   log=$(log_of "$1")
   shift 2
   rm -f -- "$log".{json,stopped}
   ((deadline == 0 || SECONDS + limit <= deadline + grace)) || allowed=$((deadline + grace - SECONDS))
+  # After TERM, a program of tests goes on without its servers, and reports failures that are none.
+  ((allowed == limit)) || signal=KILL
   # In a session of its own, because Linux shares the processors between sessions, and each process of a ring has one.
-  env "$mark" TMPDIR="$temporary" setsid --wait timeout --kill-after=20 "$allowed" "artifacts/bin/$program/release/$program" \
-    -noColor -preEnumerateTheories -reporter verbose -ctrf "$log.json" -xml "$log.xml" "$@" >"$log.log" 2>&1 || code=$?
+  {
+    env "$mark" TMPDIR="$temporary" setsid --wait timeout --signal="$signal" --kill-after=20 "$allowed" \
+      "artifacts/bin/$program/release/$program" \
+      -noColor -preEnumerateTheories -reporter verbose -ctrf "$log.json" -xml "$log.xml" "$@" || code=$?
+  } >"$log.log" 2>&1
   # It has used all its time, and that was less than its limit.
   if ((code != 0 && allowed < limit && SECONDS - start >= allowed)); then touch "$log.stopped"; fi
   # The guard of a ring whose test was killed takes it down; it is given the time.

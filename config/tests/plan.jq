@@ -48,7 +48,7 @@ def guessed_seconds:
   if .part == "histories" then 120
   elif .part | IN("upgrades", "machines", "containers", "versions") then (if .Class | endswith("Tests") then 5 else 300 end)
   elif runs_alone or is_story then 40
-  elif is_long then 2
+  elif is_long then 6
   else 0.07
   end;
 
