@@ -1,3 +1,4 @@
+using Connect.Node;
 using Connect.RingDaemon.Daemon;
 
 namespace Connect.Cli.Local;
@@ -10,7 +11,7 @@ internal sealed class NodeReadiness(RingFolder folder, RingDescription ring, Nod
 {
     private const int MaxRestarts = 5;
 
-    private int _restarts;
+    private readonly Dictionary<string, int> _restarts = [];
 
     public async Task RunAsync(string name, TimeSpan timeout, CancellationToken cancel)
     {
@@ -22,6 +23,13 @@ internal sealed class NodeReadiness(RingFolder folder, RingDescription ring, Nod
         RingDescription.Load(folder).WithSettled(name).Save(folder);
     }
 
+    /// <summary>Waits until a ring that starts is closed. Its nodes without data copy it meanwhile.</summary>
+    public Task ClosedAsync(TimeSpan timeout, IRingProgress progress, CancellationToken cancel)
+    {
+        var newcomers = ring.Nodes.Where(node => node.Newcomer).ToList();
+        return new RingReadiness(folder, ring).ClosedAsync(timeout, progress, () => newcomers.ForEach(Supervise), cancel);
+    }
+
     private void Supervise(RingNode node)
     {
         var place = folder.Node(node.Name);
@@ -29,7 +37,8 @@ internal sealed class NodeReadiness(RingFolder folder, RingDescription ring, Nod
             throw new LocalRingException($"The daemon of {node.Name} has ended. {LogTail.Of(place.Log(NodePart.Daemon))}");
         if (place.Process(NodePart.Mysql).Running is not null || File.Exists(Path.Combine(place.State, ResyncFile.File)))
             return;
-        if (!node.Newcomer || ++_restarts > MaxRestarts)
+        _restarts[node.Name] = _restarts.GetValueOrDefault(node.Name) + 1;
+        if (!node.Newcomer || _restarts[node.Name] > MaxRestarts)
             throw new LocalRingException($"The database server of {node.Name} has ended. {LogTail.Of(place.Log(NodePart.Mysql))}");
         processes.Start(node, NodePart.Mysql);
     }

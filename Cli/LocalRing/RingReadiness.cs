@@ -48,7 +48,8 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
     }
 
     /// <summary>Waits until the ring is closed, every node gets traffic, and the board answers through the load balancer.</summary>
-    public async Task ClosedAsync(TimeSpan timeout, IRingProgress progress, CancellationToken cancel)
+    /// <param name="tick">Runs before each check, for example to restart a server that ended after a clone.</param>
+    public async Task ClosedAsync(TimeSpan timeout, IRingProgress progress, Action tick, CancellationToken cancel)
     {
         var refused = new HashSet<string>();
         var reminded = Stopwatch.GetTimestamp();
@@ -56,6 +57,7 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
         var done = await Eventually.TrueAsync(
             async c =>
             {
+                tick();
                 foreach (var node in ring.Nodes)
                 {
                     RequireAlive(node, NodePart.Daemon);

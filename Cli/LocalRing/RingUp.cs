@@ -78,7 +78,8 @@ internal sealed class RingUp(UpOptions options, IRingProgress progress)
             ring = await StartAsync(ring with { Phase = RingPhase.Starting }, binaries, programs, cancel);
             unlock();
             progress.Doing("Waiting for the ring to close and the board to answer");
-            await new RingReadiness(_folder, ring).ClosedAsync(options.Timeout, progress, cancel);
+            var processes = new NodeProcesses(_folder, ring, binaries, programs);
+            await new NodeReadiness(_folder, ring, processes).ClosedAsync(options.Timeout, progress, cancel);
         }
         catch (Exception e)
         {

@@ -224,6 +224,30 @@ public abstract class RingStories(TestRing ring)
     }
 
     [Fact, Trait("Run", "all")]
+    public async Task A_stopped_ring_with_damaged_data_starts_with_reseed_and_the_node_gets_all_rows()
+    {
+        await ring.BeginAsync();
+        await ring.PostAsync(ring.BoardOf("n3"), $"before the damage {Guid.NewGuid()}");
+        await ring.EverywhereAsync();
+        var old = ring.Local.Description.Node("n3").ServerId;
+        var place = ring.Local.Folder.Node("n3");
+        await ring.Local.DownAsync(wipe: false);
+        File.Delete(Path.Combine(place.Data, "ibdata1"));
+
+        var refusal = await Assert.ThrowsAsync<LocalRingException>(() => ring.UpAsync());
+        Assert.Contains("up --reseed", refusal.Message, StringComparison.Ordinal);
+        await ring.UpAsync(reseed: true);
+
+        await ring.HealthyAsync();
+        Assert.DoesNotContain((await ring.StatusAsync())!.Nodes, n => n.ServerId == old);
+        await ring.PostAsync(ring.BoardOf("n3"), $"after the copy {Guid.NewGuid()}");
+        await ring.EverywhereAsync();
+        await ring.EqualAsync();
+        Assert.True(Directory.Exists(Path.Combine(place.DamagedData, "mysql")));
+        Directory.Delete(place.DamagedData, recursive: true);
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task A_server_without_a_ring_id_stays_out_and_says_why_until_an_operator_repairs_it()
     {
         await ring.BeginAsync();

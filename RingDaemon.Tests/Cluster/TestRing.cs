@@ -84,7 +84,7 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
         GC.SuppressFinalize(this);
     }
 
-    public async Task UpAsync() =>
+    public async Task UpAsync(bool reseed = false) =>
         _local = await LocalRing.UpAsync(
             new UpOptions(Folder)
             {
@@ -93,6 +93,7 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
                 Nodes = nodes,
                 Zones = zones,
                 Namespaces = namespaces,
+                Reseed = reseed,
                 RepairByItself = false, // it would hide rows that a fault has left out
             },
             SilentProgress.Instance
