@@ -10,14 +10,6 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
     /// <summary>A new version must serve this long without a problem. Boards write a heartbeat about once a second.</summary>
     private static readonly TimeSpan Observation = TimeSpan.FromSeconds(5);
 
-    /// <summary>The first page of a board that has just started can take seconds.</summary>
-    private static readonly HttpClient Pages = new(
-        new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }.WrapSocketErrors()
-    )
-    {
-        Timeout = TimeSpan.FromSeconds(30),
-    };
-
     private readonly NodeDrain _drain = new(name, members, lease, progress);
 
     private CancellationToken Cancel => lease.Held;
@@ -42,7 +34,9 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
         await UntilAsync(async () =>
         {
             var statuses = await members.StatusesAsync(Cancel);
-            var missing = IsRollback ? ServiceRules.Serves(statuses, name) : ServiceRules.WholeRing(statuses);
+            var missing = IsRollback
+                ? ServiceRules.Serves(statuses, name)
+                : ServiceRules.WholeRing(statuses) ?? await members.WhyNotReadyAsync(name, Cancel);
             since = missing is null ? since ?? Stopwatch.GetTimestamp() : null;
             return since is { } start && Stopwatch.GetElapsedTime(start) >= Observation ? null : missing ?? "it does not serve steadily";
         });
@@ -68,7 +62,7 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
     {
         try
         {
-            if ((await NodeAsync()).State == NodeState.Alive)
+            if ((await members.NodeAsync(name, Cancel)).State == NodeState.Alive)
                 await _drain.BeginAsync();
         }
         catch (Exception e) when (e is UpgradeException || UpgradeMembers.IsSilence(e))
@@ -88,19 +82,10 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
     {
         if ((await members.ReportAsync(name, Cancel)).Version is var running && running != version)
             return $"it still runs {running}";
-        if ((await NodeAsync()).MysqlFault is { } fault)
+        if ((await members.NodeAsync(name, Cancel)).MysqlFault is { } fault)
             return $"its database server cannot be used: {fault}";
-        try
-        {
-            using var page = await Pages.GetAsync(members.BoardOf(name), Cancel);
-            return (int)page.StatusCode < 500 ? null : $"its front page has the status {(int)page.StatusCode}";
-        }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !Cancel.IsCancellationRequested)
-        {
+        if (await members.AskBoardAsync(name, "/", Cancel) is not { } status)
             return $"its board does not answer at {members.BoardOf(name)}";
-        }
+        return status < 500 ? null : $"its front page has the status {status}";
     }
-
-    private async Task<NodeReport> NodeAsync() =>
-        (await members.Daemon(name).GetAsync("/v1/node?position=false", Cancel)).Read<NodeReport>();
 }

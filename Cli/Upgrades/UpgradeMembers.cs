@@ -13,6 +13,19 @@ internal sealed class UpgradeMembers
     /// <summary>Each status asks all nodes, so it is not read more often.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The first page of a board that has just started can take seconds.</summary>
+    private static readonly HttpClient Boards = new(
+        new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ConnectTimeout = TimeSpan.FromSeconds(5),
+        }.WrapSocketErrors()
+    )
+    {
+        Timeout = TimeSpan.FromSeconds(30),
+    };
+
     private readonly RingConnection _ring;
     private readonly IReadOnlyList<NodeStatus> _nodes;
 
@@ -59,6 +72,38 @@ internal sealed class UpgradeMembers
         var announced = _nodes.First(node => node.Name == name).Web.Url;
         return _ring.Installed?.Reach(announced) ?? announced;
     }
+
+    /// <returns>The HTTP status of a path on the board of a node; null if the board does not answer.</returns>
+    public async Task<int?> AskBoardAsync(string name, string path, CancellationToken cancel)
+    {
+        try
+        {
+            using var answer = await Boards.GetAsync(new Uri(new Uri(BoardOf(name)), path), cancel);
+            return (int)answer.StatusCode;
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Makes the health check of load balancers, because the status says nothing about those that Connect does not manage.
+    /// If a firewall keeps this command from the board, it is enough that the daemon reaches it.</summary>
+    /// <returns>What is missing; null if nothing is.</returns>
+    public async Task<string?> WhyNotReadyAsync(string name, CancellationToken cancel)
+    {
+        // Before the board is asked, because it can start between the two calls.
+        var isUp = (await NodeAsync(name, cancel)).WebUp;
+        return await AskBoardAsync(name, "/health/ready", cancel) switch
+        {
+            503 => $"the board of {name} is not ready (/health/ready at {BoardOf(name)} says why)",
+            null when !isUp => $"the board of {name} does not answer",
+            _ => null,
+        };
+    }
+
+    public async Task<NodeReport> NodeAsync(string name, CancellationToken cancel) =>
+        (await Daemon(name).GetAsync("/v1/node?position=false", cancel)).Read<NodeReport>();
 
     public async Task<UpgradeReport> ReportAsync(string name, CancellationToken cancel) =>
         (await Daemon(name).GetAsync("/v1/upgrade", cancel)).Read<UpgradeReport>();
