@@ -47,9 +47,6 @@ internal sealed class NodeDrain(string name, UpgradeMembers members, UpgradeLeas
         await lease.SaveAsync(lease.Journal with { Diverts = false });
         await members.UntilAsync(EndMaintenanceAsync, Cancel);
         await members.UntilAsync(async () => ServiceRules.Serves(await members.StatusesAsync(Cancel), name), Cancel);
-        // A rollback goes on, because the new version on other nodes can keep this board from being ready.
-        if (lease.Journal.Failure is null)
-            await members.UntilAsync(() => members.WhyNotReadyAsync(name, Cancel), Cancel);
         await lease.SaveAsync(lease.Journal with { Node = null }, (name, note));
     }
 

@@ -77,6 +77,15 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             var rest = await IsPutBackAsync(drain, name) ? $"{name} serves." : Advice(name);
             throw new UpgradeException($"The restart of {name} failed: {why}. No further node was restarted. {rest}", e);
         }
+        // After the drain has ended, so that a board that stays unready can be restarted again.
+        try
+        {
+            await members.UntilAsync(() => members.WhyNotReadyAsync(name, lease.Held), lease.Held);
+        }
+        catch (UpgradeException e)
+        {
+            throw new UpgradeException($"{name} was restarted, but {e.Message}. No further node was restarted.", e);
+        }
     }
 
     /// <summary>A node that works must not stay in maintenance. One that does not is asked only once.</summary>

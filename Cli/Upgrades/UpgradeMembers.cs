@@ -97,7 +97,7 @@ internal sealed class UpgradeMembers
         return await AskBoardAsync(name, "/health/ready", cancel) switch
         {
             503 => $"the board of {name} is not ready (/health/ready at {BoardOf(name)} says why)",
-            null when !isUp => $"the board of {name} does not answer",
+            _ when !isUp => $"the board of {name} does not answer",
             _ => null,
         };
     }

@@ -18,6 +18,8 @@ public sealed class NodeDrainTests : IAsyncLifetime
 
     private readonly TemporaryFolder _folder = new();
     private WebApplication _node = null!;
+    private UpgradeJournal _journal = new();
+    private int _starts;
     private int _health;
     private bool _daemonReachesBoard = true;
 
@@ -35,7 +37,10 @@ public sealed class NodeDrainTests : IAsyncLifetime
         _node.MapGet("/v1/status", () => Json(Status()));
         _node.MapGet("/v1/node", () => Json(new { WebUp = _daemonReachesBoard }));
         _node.MapPost("/v1/maintenance", () => Json(new OperatorAnswer(true, "ended", [])));
-        _node.MapPost("/v1/upgrade/lease", () => "{}");
+        _node.MapGet("/v1/upgrade", () => Json(new UpgradeReport("n1", "0.1.1", _journal, null, null) { StartId = $"start {_starts}" }));
+        _node.MapPost("/v1/upgrade/lease", (LeaseRequest request) => Json(_journal = request.Journal));
+        _node.MapPost("/v1/upgrade/restart", () => Json(new { Starts = ++_starts }));
+        _node.MapPost("/v1/upgrade/installer", () => "{}");
         _node.MapGet("/health/ready", (HttpContext context) =>
         {
             if (_health == NoAnswer)
@@ -56,34 +61,58 @@ public sealed class NodeDrainTests : IAsyncLifetime
     [Theory]
     [InlineData(503, true, "the board of n1 is not ready")]
     [InlineData(NoAnswer, false, "the board of n1 does not answer")]
-    public async Task A_drain_does_not_end_before_the_board_is_ready(int health, bool daemonReachesBoard, string missing)
+    [InlineData(502, false, "the board of n1 does not answer")]
+    public async Task A_restart_fails_if_the_board_stays_unready_but_ends_its_drain(int health, bool daemonReachesBoard, string missing)
     {
         _health = health;
         _daemonReachesBoard = daemonReachesBoard;
-        var error = await Assert.ThrowsAsync<UpgradeException>(() => EndAsync(failure: null));
+        var error = await Assert.ThrowsAsync<UpgradeException>(RestartAsync);
         Assert.Contains(missing, error.Message, StringComparison.Ordinal);
+        Assert.Null(_journal.Node);
     }
 
     [Theory]
-    [InlineData(200, null)]
-    [InlineData(NoAnswer, null)]
-    [InlineData(503, "n2 has failed")]
-    public async Task A_drain_ends_if_the_board_is_ready_or_behind_a_firewall_and_in_a_rollback(int health, string? failure)
+    [InlineData(200)]
+    [InlineData(NoAnswer)]
+    public async Task A_restart_succeeds_if_the_board_is_ready_or_behind_a_firewall(int health)
     {
         _health = health;
-        Assert.Null((await EndAsync(failure)).Node);
+        Assert.True((await RestartAsync()).Done);
+    }
+
+    [Fact]
+    public async Task An_unready_board_is_restarted_also_after_an_interrupted_restart()
+    {
+        _health = 503;
+        _journal = new() { Node = "n1" };
+        await Assert.ThrowsAsync<UpgradeException>(RestartAsync);
+        Assert.Equal(1, _starts);
+    }
+
+    [Fact]
+    public async Task An_upgrade_fails_if_the_board_stays_unready_and_can_put_the_node_back()
+    {
+        _health = 503;
+        var members = await MembersAsync();
+        await using var lease = await UpgradeLease.TakeAsync(members, new(), Cancel);
+        var upgrade = new NodeUpgrade("n1", members, new MachineInstaller(members, null), lease, SilentProgress.Instance);
+        var error = await Assert.ThrowsAsync<UpgradeException>(() => upgrade.RunAsync("0.1.0", "0.1.1"));
+        Assert.Contains("the board of n1 is not ready", error.Message, StringComparison.Ordinal);
+
+        await new NodeDrain("n1", members, lease, SilentProgress.Instance).EndAsync("n1 was put back into service");
+        Assert.Null(lease.Journal.Node);
     }
 
     private static string Json<T>(T answer) => DaemonJson.Write(answer).ToJsonString();
 
-    /// <summary>Makes each check once.</summary>
-    private async Task<UpgradeJournal> EndAsync(string? failure)
+    private async Task<OperatorAnswer> RestartAsync() =>
+        await new RollingRestart(await MembersAsync(), null, SilentProgress.Instance).RunAsync(["n1"], dryRun: false, Cancel);
+
+    /// <summary>They make each check once.</summary>
+    private Task<UpgradeMembers> MembersAsync()
     {
         var ring = new RingConnection(null, null, [Url], _folder.At("key"), null, RingCommands.InFolder(_folder.Path), TextWriter.Null);
-        var members = await UpgradeMembers.FindAsync(ring, TimeSpan.Zero, Cancel);
-        await using var lease = await UpgradeLease.TakeAsync(members, new() { Node = "n1", Failure = failure }, Cancel);
-        await new NodeDrain("n1", members, lease, SilentProgress.Instance).EndAsync("n1 was restarted");
-        return lease.Journal;
+        return UpgradeMembers.FindAsync(ring, TimeSpan.Zero, Cancel);
     }
 
     private RingReport Status()
