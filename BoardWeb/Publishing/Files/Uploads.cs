@@ -53,7 +53,11 @@ public sealed class Uploads(ClientShares shares, FileQuotas quotas)
         var length = Math.Max(context.Request.ContentLength ?? 0, FileRules.MaxRequestBytes);
         var isLarge = length > FileRules.MaxRequestBytes;
         if (isLarge && length > quotas.Limits.Largest + RequestLimits.Bytes)
-            throw TooLarge();
+        {
+            context.Items[ErrorResponses.ReasonKey] = T["FileTooLarge", quotas.Limits.Largest >> 20];
+            context.Response.StatusCode = StatusCodes.Status413PayloadTooLarge;
+            return;
+        }
         Allow(context, length);
         await shares.RunAsync(isLarge ? SharedResource.LargeUploads : SharedResource.Uploads, context, async _ =>
         {
