@@ -451,7 +451,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         var (problem, status) = await SendAsync(ann, "x.txt", new byte[FileRules.MaxRequestBytes + 1], expectContinue: true);
         Assert.Equal(
             (HttpStatusCode.RequestEntityTooLarge, true),
-            (status, Text(problem, "detail").Contains("MB", StringComparison.Ordinal))
+            (status, Text(problem, "detail").Contains($"{FileRules.MaxDatabaseBytes >> 20} MB", StringComparison.Ordinal))
         );
         Assert.Equal(HttpStatusCode.Created, (await SendAsync(ann, "x.txt", Large(FileRules.MaxBytes))).Status);
         using var whole = await ann.GetAsync(

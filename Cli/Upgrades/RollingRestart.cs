@@ -45,10 +45,13 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
         {
             if (interrupted is not null)
                 await new NodeDrain(interrupted, members, lease, progress).EndAsync($"{interrupted} was put back into service");
+            if (interrupted is not null && interrupted != names[0])
+                await RequireBoardAsync(interrupted, lease.Held);
             foreach (var name in names)
             {
                 await RequireHealthAsync(members.Wait, lease.Held);
                 await RestartAsync(name, lease);
+                await RequireBoardAsync(name, lease.Held);
             }
             await RequireHealthAsync(members.Wait, lease.Held);
         }
@@ -77,14 +80,19 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             var rest = await IsPutBackAsync(drain, name) ? $"{name} serves." : Advice(name);
             throw new UpgradeException($"The restart of {name} failed: {why}. No further node was restarted. {rest}", e);
         }
-        // After the drain has ended, so that a board that stays unready can be restarted again.
+    }
+
+    /// <summary>Runs after the drain has ended, so that a board that stays unready can be restarted again.</summary>
+    private async Task RequireBoardAsync(string name, CancellationToken cancel)
+    {
         try
         {
-            await members.UntilAsync(() => members.WhyNotReadyAsync(name, lease.Held), lease.Held);
+            await members.UntilAsync(() => members.WhyNotReadyAsync(name, cancel), cancel);
         }
         catch (UpgradeException e)
         {
-            throw new UpgradeException($"{name} was restarted, but {e.Message}. No further node was restarted.", e);
+            var advice = $"To try again, run: {members.Commands.Verb($"restart {name}")}";
+            throw new UpgradeException($"{name} was restarted, but {e.Message}. No further node was restarted. {advice}", e);
         }
     }
 

@@ -68,6 +68,7 @@ public sealed class NodeDrainTests : IAsyncLifetime
         _daemonReachesBoard = daemonReachesBoard;
         var error = await Assert.ThrowsAsync<UpgradeException>(RestartAsync);
         Assert.Contains(missing, error.Message, StringComparison.Ordinal);
+        Assert.Contains("restart n1", error.Message, StringComparison.Ordinal);
         Assert.Null(_journal.Node);
     }
 
@@ -90,6 +91,17 @@ public sealed class NodeDrainTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task No_other_node_is_restarted_while_the_board_of_an_interrupted_restart_is_unready()
+    {
+        _health = 503;
+        _journal = new() { Node = "n1" };
+        var restart = new RollingRestart(await MembersAsync(), null, SilentProgress.Instance);
+        var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2", "n1"], dryRun: false, Cancel));
+        Assert.Contains("the board of n1 is not ready", error.Message, StringComparison.Ordinal);
+        Assert.Equal(0, _starts);
+    }
+
+    [Fact]
     public async Task An_upgrade_fails_if_the_board_stays_unready_and_can_put_the_node_back()
     {
         _health = 503;
@@ -108,7 +120,7 @@ public sealed class NodeDrainTests : IAsyncLifetime
     private async Task<OperatorAnswer> RestartAsync() =>
         await new RollingRestart(await MembersAsync(), null, SilentProgress.Instance).RunAsync(["n1"], dryRun: false, Cancel);
 
-    /// <summary>They make each check once.</summary>
+    /// <summary>Without a wait, each check runs once.</summary>
     private Task<UpgradeMembers> MembersAsync()
     {
         var ring = new RingConnection(null, null, [Url], _folder.At("key"), null, RingCommands.InFolder(_folder.Path), TextWriter.Null);
