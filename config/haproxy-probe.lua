@@ -66,13 +66,10 @@ end
 ---@param took integer
 local function note_answer_time(txn, took)
   local sum = txn:get_var("proc.answer_times") or 0
-  txn:set_var("proc.answer_times", sum - sum // ANSWERS_IN_MEAN + math.max(0, math.min(took, MOST_PATIENCE // 2)))
+  sum = sum - sum // ANSWERS_IN_MEAN + math.max(0, math.min(took, MOST_PATIENCE // 2))
+  txn:set_var("proc.answer_times", sum)
+  txn:set_var("proc.patience", math.max(SILENCE, math.min(USUAL_ANSWERS * (sum // ANSWERS_IN_MEAN), MOST_PATIENCE)))
 end
-
-core.register_action("set_patience", { "http-req" }, function(txn)
-  local usual = (txn:get_var("proc.answer_times") or 0) // ANSWERS_IN_MEAN
-  txn:set_var("txn.patience", math.max(SILENCE, math.min(USUAL_ANSWERS * usual, MOST_PATIENCE)))
-end)
 
 -- Waits until the answer begins, the connection ends, or the board is silent. HAProxy calls it again at each of the first two.
 core.register_action("await_answer", { "tcp-res" }, function(txn)
