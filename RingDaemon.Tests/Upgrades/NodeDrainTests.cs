@@ -97,8 +97,7 @@ public sealed class NodeDrainTests : IAsyncLifetime
         _journal = new() { Node = "n1" };
         var restart = new RollingRestart(await MembersAsync(), null, SilentProgress.Instance);
         var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2", "n1"], dryRun: false, Cancel));
-        Assert.Contains("the board of n1 is not ready", error.Message, StringComparison.Ordinal);
-        Assert.Equal(0, _starts);
+        Assert.StartsWith("n1 is back in service, but the board of n1 is not ready", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
