@@ -92,7 +92,7 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
         catch (UpgradeException e)
         {
             var advice = $"To try again, run: {members.Commands.Verb($"restart {name}")}";
-            throw new UpgradeException($"{name} is back in service, but {e.Message}. No further node was restarted. {advice}", e);
+            throw new UpgradeException($"{name} has left maintenance, but {e.Message}. No further node was restarted. {advice}", e);
         }
     }
 
