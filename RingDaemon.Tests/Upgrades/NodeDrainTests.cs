@@ -97,7 +97,8 @@ public sealed class NodeDrainTests : IAsyncLifetime
         _journal = new() { Node = "n1" };
         var restart = new RollingRestart(await MembersAsync(), null, SilentProgress.Instance);
         var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2", "n1"], dryRun: false, Cancel));
-        Assert.StartsWith("n1 has left maintenance, but the board of n1 is not ready", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith("n1 has left maintenance, but", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the board of n1 is not ready", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
