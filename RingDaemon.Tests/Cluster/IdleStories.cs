@@ -12,6 +12,10 @@ public sealed class IdleStories(ITestOutputHelper output)
 {
     private const double MostPerSecond = 20;
 
+    /// <summary>While a page is open, the feed reads the replication position five times a second, and runs two more statements after
+    /// each heartbeat.</summary>
+    private const double MostWithOpenPage = 30;
+
     /// <summary>For some seconds after a post, board and daemon expect more.</summary>
     private static readonly TimeSpan UntilIdle = TimeSpan.FromSeconds(10);
 
@@ -23,7 +27,7 @@ public sealed class IdleStories(ITestOutputHelper output)
     [Theory]
     [InlineData(Engine.MariaDB)]
     [InlineData(Engine.MySQL)]
-    public async Task An_idle_server_gets_at_most_20_statements_a_second_also_with_an_open_page(Engine engine)
+    public async Task An_idle_server_gets_few_statements_also_with_an_open_page(Engine engine)
     {
         await using var ring = new OwnRing(engine, nodes: 3);
         await ring.UpAsync();
@@ -39,7 +43,8 @@ public sealed class IdleStories(ITestOutputHelper output)
 
         output.WriteLine($"{engine}, statements a second: {rates[0]:0.0} with an open page, {rates[1]:0.0} and {rates[2]:0.0} without");
         Assert.Null(page.End);
-        Assert.All(rates, rate => Assert.InRange(rate, 1, MostPerSecond));
+        Assert.InRange(rates[0], 1, MostWithOpenPage);
+        Assert.All(rates[1..], rate => Assert.InRange(rate, 1, MostPerSecond));
     }
 
     /// <summary>By the server's own count, so with the statements of other nodes, and each statement of a packet.</summary>
