@@ -75,6 +75,13 @@ public sealed class LogRetentionTests
     }
 
     [Fact]
+    public void A_member_that_has_just_returned_is_not_called_away()
+    {
+        var view = Kept("n1 n2 n3", ("n1", 604800), ("n3", 604800));
+        Assert.Equal(Outlook(view, "n2").ToString(), LogRetention.OutlookOf(view.Find("n2")!, view, Away("1-1-9"), Noon).ToString());
+    }
+
+    [Fact]
     public void The_text_names_the_time_and_the_members()
     {
         var view = Kept("n1 n2! n3", ("n1", 604800), ("n3", 604800));

@@ -15,6 +15,8 @@ public static class LogRetention
     /// <param name="now">The current time.</param>
     public static LogOutlook OutlookOf(Member member, View view, Absence? absence, DateTimeOffset now)
     {
+        if (member.HasServer)
+            absence = null; // the stored absences are renewed only every few seconds
         var keepers = view
             .Members.Where(m =>
                 m.Name != member.Name
