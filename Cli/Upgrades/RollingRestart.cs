@@ -31,7 +31,7 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             );
         var interrupted = members.Names.FirstOrDefault(name => name == journal.Node);
         if (interrupted is null)
-            await RequireHealthAsync(HealthTimeout, cancel);
+            await RequireTurnAsync(names[0], HealthTimeout < members.Wait ? HealthTimeout : members.Wait, cancel);
         else
             await NodeDrain.RequireOwnAsync(members.Daemon(interrupted), cancel);
         var drain = members.Names.Count == 1 ? "the board is down meanwhile, because there is no other node" : "drained meanwhile";
@@ -45,11 +45,9 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
         {
             if (interrupted is not null)
                 await new NodeDrain(interrupted, members, lease, progress).EndAsync($"{interrupted} was put back into service");
-            if (interrupted is not null && interrupted != names[0])
-                await RequireBoardAsync(interrupted, lease.Held);
             foreach (var name in names)
             {
-                await RequireHealthAsync(members.Wait, lease.Held);
+                await RequireTurnAsync(name, members.Wait, lease.Held);
                 await RestartAsync(name, lease);
                 await RequireBoardAsync(name, lease.Held);
             }
@@ -79,6 +77,33 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             var why = e.Message.TrimEnd('.');
             var rest = await IsPutBackAsync(drain, name) ? $"{name} serves." : Advice(name);
             throw new UpgradeException($"The restart of {name} failed: {why}. No further node was restarted. {rest}", e);
+        }
+    }
+
+    /// <summary>Waits until the ring is healthy and all boards are ready. If this node's own board is not ready, the others need not
+    /// be: it serves nobody, and the restart may mend it.</summary>
+    private async Task RequireTurnAsync(string name, TimeSpan wait, CancellationToken cancel)
+    {
+        await RequireHealthAsync(wait, cancel);
+        string? unreadyNode = null;
+        try
+        {
+            await members.UntilAsync(MissingAsync, cancel, wait);
+        }
+        catch (UpgradeException e)
+        {
+            var advice = unreadyNode is null ? "" : $" Run first: {members.Commands.Verb($"restart {unreadyNode}")}";
+            throw new UpgradeException($"{name} was not restarted: {e.Message}.{advice}", e);
+        }
+
+        async Task<string?> MissingAsync()
+        {
+            var boards = await Task.WhenAll(members.Names.Select(async n => (Name: n, Why: await members.WhyNotReadyAsync(n, cancel))));
+            var unready = boards.Where(board => board.Why is not null).ToList();
+            if (unready.Count == 0 || unready.Exists(board => board.Name == name))
+                return null;
+            unreadyNode = unready[0].Name;
+            return unready[0].Why;
         }
     }
 

@@ -11,14 +11,18 @@ using Microsoft.Extensions.Logging;
 
 namespace Connect.RingDaemon.Tests.Upgrades;
 
-/// <summary>One web server plays the daemon and the board of a node whose load balancer Connect does not manage.</summary>
+/// <summary>One web server plays the daemons and the boards of a ring whose load balancer Connect does not manage.</summary>
 public sealed class NodeDrainTests : IAsyncLifetime
 {
     private const int NoAnswer = 0;
 
+    /// <summary>Under this name, the server plays the board of a second node, which is always ready.</summary>
+    private const string ReadyHost = "localhost";
+
     private readonly TemporaryFolder _folder = new();
     private WebApplication _node = null!;
     private UpgradeJournal _journal = new();
+    private int _nodes = 1;
     private int _starts;
     private int _health;
     private bool _daemonReachesBoard = true;
@@ -43,7 +47,9 @@ public sealed class NodeDrainTests : IAsyncLifetime
         _node.MapPost("/v1/upgrade/installer", () => "{}");
         _node.MapGet("/health/ready", (HttpContext context) =>
         {
-            if (_health == NoAnswer)
+            if (context.Request.Host.Host == ReadyHost)
+                context.Response.StatusCode = 200;
+            else if (_health == NoAnswer)
                 context.Abort();
             else
                 context.Response.StatusCode = _health;
@@ -90,15 +96,20 @@ public sealed class NodeDrainTests : IAsyncLifetime
         Assert.Equal(1, _starts);
     }
 
-    [Fact]
-    public async Task No_other_node_is_restarted_while_the_board_of_an_interrupted_restart_is_unready()
+    [Theory]
+    [InlineData("n1", false)]
+    [InlineData(null, false)]
+    [InlineData(null, true)]
+    public async Task No_other_node_is_restarted_while_a_board_is_unready(string? interrupted, bool dryRun)
     {
-        _health = 503;
-        _journal = new() { Node = "n1" };
+        (_nodes, _health) = (2, 503);
+        _journal = new() { Node = interrupted };
         var restart = new RollingRestart(await MembersAsync(), null, SilentProgress.Instance);
-        var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2", "n1"], dryRun: false, Cancel));
-        Assert.StartsWith("n1 has left maintenance, but", error.Message, StringComparison.Ordinal);
+        var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2", "n1"], dryRun, Cancel));
+        Assert.StartsWith("n2 was not restarted", error.Message, StringComparison.Ordinal);
         Assert.Contains("the board of n1 is not ready", error.Message, StringComparison.Ordinal);
+        Assert.Contains("restart n1", error.Message, StringComparison.Ordinal);
+        Assert.Equal(0, _starts);
     }
 
     [Fact]
@@ -129,12 +140,16 @@ public sealed class NodeDrainTests : IAsyncLifetime
 
     private RingReport Status()
     {
-        var ring = Reports.Ring(1);
+        var ring = Reports.Ring(_nodes);
+        string[] boards = [Url, Url.Replace("127.0.0.1", ReadyHost, StringComparison.Ordinal)];
         return ring with
         {
             Ring = ring.Ring with { View = 0 }, // otherwise the command would save the address in the user's cache
             LoadBalancer = new(LoadBalancerKind.None, true),
-            Nodes = [ring.Nodes[0] with { InLoadBalancer = false, Web = new(Url, true), Daemon = new(Url, true) }],
+            Nodes = [.. ring.Nodes.Zip(boards, Played)],
         };
+
+        NodeStatus Played(NodeStatus node, string board) =>
+            node with { InLoadBalancer = false, Web = new(board, true), Daemon = new(Url, true) };
     }
 }
