@@ -70,7 +70,7 @@ internal sealed class NodeJoin(RingFolder folder, IRingProgress progress)
         progress.Doing($"Waiting for {node.Name} to copy the ring's data and become alive");
         try
         {
-            await new NodeReadiness(folder, ring, processes).RunAsync(node.Name, options.Timeout, cancel);
+            await new NodeReadiness(folder, ring, processes).RunAsync(node.Name, options.Timeout, progress, cancel);
             return node.Name;
         }
         catch (RefusedException e)
@@ -96,7 +96,7 @@ internal sealed class NodeJoin(RingFolder folder, IRingProgress progress)
         using (await FolderLock.TakeAsync(folder, cancel))
             foreach (var part in Enum.GetValues<NodePart>().Where(part => folder.Node(node.Name).Process(part).Running is null))
                 processes.Start(node, part);
-        await new NodeReadiness(folder, ring, processes).RunAsync(node.Name, timeout, cancel);
+        await new NodeReadiness(folder, ring, processes).RunAsync(node.Name, timeout, progress, cancel);
         return node.Name;
     }
 

@@ -13,10 +13,10 @@ internal sealed class NodeReadiness(RingFolder folder, RingDescription ring, Nod
 
     private readonly Dictionary<string, int> _restarts = [];
 
-    public async Task RunAsync(string name, TimeSpan timeout, CancellationToken cancel)
+    public async Task RunAsync(string name, TimeSpan timeout, IRingProgress progress, CancellationToken cancel)
     {
         var node = ring.Node(name);
-        await new RingReadiness(folder, ring).AliveAsync(node, timeout, () => Supervise(node), cancel);
+        await new RingReadiness(folder, ring).AliveAsync(node, timeout, progress, () => Supervise(node), cancel);
         if (!node.Newcomer)
             return;
         using var locked = await FolderLock.TakeAsync(folder, cancel);

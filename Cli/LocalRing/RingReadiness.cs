@@ -16,6 +16,8 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
         Timeout = DaemonClient.Deadline,
     };
 
+    private readonly Stopwatch _sinceReminder = Stopwatch.StartNew();
+
     /// <summary>
     /// Waits until a database server accepts connections. If it exits, the wait ends immediately with the end of its log.
     /// </summary>
@@ -52,7 +54,6 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
     public async Task ClosedAsync(TimeSpan timeout, IRingProgress progress, Action tick, CancellationToken cancel)
     {
         var refused = new HashSet<string>();
-        var reminded = Stopwatch.GetTimestamp();
         var last = "no daemon has answered yet";
         var done = await Eventually.TrueAsync(
             async c =>
@@ -68,11 +69,8 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
                 if (await StatusAsync(ring.Nodes, c) is not { } status)
                     return false;
                 last = Missing(status);
-                if (last.Length > 0 && Stopwatch.GetElapsedTime(reminded) > RemindEvery)
-                {
-                    progress.Doing($"Still waiting: {last}");
-                    reminded = Stopwatch.GetTimestamp();
-                }
+                if (last.Length > 0)
+                    Remind(progress, last);
                 foreach (var node in Waiting(status))
                 {
                     // Continue to wait, because the daemon checks again every second and an operator can fix the problem.
@@ -102,13 +100,14 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
     /// <param name="node">The node.</param>
     /// <param name="timeout">The timeout.</param>
     /// <param name="tick">Runs before each check, for example to restart a server that ended after a clone.</param>
-    public async Task AliveAsync(RingNode node, TimeSpan timeout, Action tick, CancellationToken cancel)
+    public async Task AliveAsync(RingNode node, TimeSpan timeout, IRingProgress progress, Action tick, CancellationToken cancel)
     {
         var last = "its daemon has not answered yet";
         var done = await Eventually.TrueAsync(
             async c =>
             {
                 tick();
+                Remind(progress, last);
                 if (await RefusalAsync(node, c) is { } refusal)
                     throw new RefusedException(refusal);
                 if (await StatusAsync([node], c) is not { } status)
@@ -118,7 +117,7 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
                     ? "the ring does not know it yet"
                     : $"it is {entry.State.Word()}{Why(entry)}, its replication is {entry.Replication.Word()}";
                 if (!status.Ring.Closed && entry is { State: NodeState.Alive })
-                    last = "it is alive, but the ring is not closed";
+                    last = "it is alive, but the ring is not closed. That takes longer if a node has failed several times in a row";
                 if (
                     !status.Ring.Closed
                     || entry is not ({ State: NodeState.Maintenance } or { State: NodeState.Alive, InLoadBalancer: true })
@@ -135,10 +134,18 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
         if (!done)
         {
             throw new LocalRingException(
-                $"{node.Name} has started but is not alive after {timeout.TotalSeconds:0} s: {last}. "
+                $"{node.Name} has started but is not ready after {timeout.TotalSeconds:0} s: {last}. "
                     + LogTail.Of(folder.Node(node.Name).Log(NodePart.Daemon))
             );
         }
+    }
+
+    private void Remind(IRingProgress progress, string missing)
+    {
+        if (_sinceReminder.Elapsed < RemindEvery)
+            return;
+        progress.Doing($"Still waiting: {missing}");
+        _sinceReminder.Restart();
     }
 
     /// <summary>Why the ring refused the node, as reported by its daemon; null if it was not refused.</summary>
