@@ -150,6 +150,11 @@ public sealed class NodeDrainTests : IAsyncLifetime
         };
 
         NodeStatus Played(NodeStatus node, string board) =>
-            node with { InLoadBalancer = false, Web = new(board, true), Daemon = new(Url, true) };
+            node with
+            {
+                InLoadBalancer = false,
+                Web = new(board, true),
+                Daemon = new(Url, true),
+            };
     }
 }
