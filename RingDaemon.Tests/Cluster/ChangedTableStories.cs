@@ -139,13 +139,11 @@ public abstract class ChangedTableStories(TestRing ring)
         await ring.EverywhereAsync();
         await using var posts = new SteadyPosts(ring, postsPerSecond: 3);
 
+        // With its second source, n3 gets the swap from n1 directly. So a lock holds up the statement before it, on n2 and on n3.
+        const string Hold = "START TRANSACTION; SELECT id FROM _gate";
+        await ring.Administrator("n1").ExecuteAsync("CREATE TABLE _gate (id INT PRIMARY KEY)");
         var began = await CopyWithTriggerAsync();
-        await ring.Administrator("n2")
-            .WhileLockedAsync("START TRANSACTION; SELECT id FROM post LIMIT 1", async () =>
-            {
-                await ring.Administrator("n1").ExecuteAsync(Swap);
-                await ring.PostAsync(ring.BoardOf("n3"), "while the swap is on its way");
-            });
+        await ring.Administrator("n2").WhileLockedAsync(Hold, () => ring.Administrator("n3").WhileLockedAsync(Hold, SwapAndPostAsync));
         await ring.FindingAsync(ProblemKind.IgnoresSchemas);
         await ComparedAsync(began);
 
@@ -163,6 +161,12 @@ public abstract class ChangedTableStories(TestRing ring)
         await ring.WholeAsync();
         await ring.FixAsync(await ring.FindingAsync(ProblemKind.IgnoresSchemas));
         await RepairByItselfAsync(false);
+
+        async Task SwapAndPostAsync()
+        {
+            await ring.Administrator("n1").ExecuteAsync($"DROP TABLE _gate; {Swap}");
+            await ring.PostAsync(ring.BoardOf("n3"), "while the swap is on its way");
+        }
     }
 
     /// <summary>Unlike the tools, it waits for the posts that were written before the trigger arrived.</summary>
