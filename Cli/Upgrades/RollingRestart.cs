@@ -31,14 +31,19 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             );
         var interrupted = members.Names.FirstOrDefault(name => name == journal.Node);
         if (interrupted is null)
-            await RequireTurnAsync(names[0], HealthTimeout < members.Wait ? HealthTimeout : members.Wait, cancel);
+            await RequireServiceAsync(names[0], HealthTimeout < members.Wait ? HealthTimeout : members.Wait, cancel);
         else
             await NodeDrain.RequireOwnAsync(members.Daemon(interrupted), cancel);
         var drain = members.Names.Count == 1 ? "the board is down meanwhile, because there is no other node" : "drained meanwhile";
         List<string> steps = interrupted is null ? [] : [$"{interrupted}: put it back into service after the interrupted restart"];
         steps.AddRange(names.Select(name => $"{name}: restart its programs ({drain})"));
         if (dryRun)
-            return new(false, "All checks have passed. Nothing was changed.", steps);
+        {
+            var checks = interrupted is null
+                ? "All checks have passed."
+                : $"The ring is checked only when {interrupted} is back in service.";
+            return new(false, $"{checks} Nothing was changed.", steps);
+        }
         await using var lease = await UpgradeLease.TakeAsync(members, journal, cancel);
         lease.IsRestart = true;
         try
@@ -47,11 +52,12 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
                 await new NodeDrain(interrupted, members, lease, progress).EndAsync($"{interrupted} was put back into service");
             foreach (var name in names)
             {
-                await RequireTurnAsync(name, members.Wait, lease.Held);
+                await RequireServiceAsync(name, members.Wait, lease.Held);
                 await RestartAsync(name, lease);
                 await RequireBoardAsync(name, lease.Held);
             }
-            await RequireHealthAsync(members.Wait, lease.Held);
+            progress.Doing("Checking the ring");
+            await RequireServiceAsync(null, members.Wait, lease.Held);
         }
         catch (OperationCanceledException e) when (lease.Held.IsCancellationRequested)
         {
@@ -80,30 +86,39 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
         }
     }
 
-    /// <summary>Waits until the ring is healthy and all boards are ready. If this node's own board is not ready, the others need not
-    /// be: it serves nobody, and the restart may mend it.</summary>
-    private async Task RequireTurnAsync(string name, TimeSpan wait, CancellationToken cancel)
+    /// <summary>Waits until the ring is healthy and all boards are ready. If the next node's own board is never found ready, the others
+    /// need not be: it serves nobody, and the restart may mend it.</summary>
+    /// <param name="next">The node whose restart follows; null after the last one.</param>
+    private async Task RequireServiceAsync(string? next, TimeSpan wait, CancellationToken cancel)
     {
-        await RequireHealthAsync(wait, cancel);
         string? unreadyNode = null;
+        var nextServes = next is null;
         try
         {
             await members.UntilAsync(MissingAsync, cancel, wait);
         }
+        catch (UpgradeException e) when (unreadyNode is not null)
+        {
+            var outcome = next is null ? "The restarts are done, but" : $"{next} was not restarted:";
+            throw new UpgradeException($"{outcome} {e.Message}. Mend that, or run: {members.Commands.Verb($"restart {unreadyNode}")}", e);
+        }
         catch (UpgradeException e)
         {
-            var advice = unreadyNode is null ? "" : $" Run first: {members.Commands.Verb($"restart {unreadyNode}")}";
-            throw new UpgradeException($"{name} was not restarted: {e.Message}.{advice}", e);
+            throw new UpgradeException(
+                $"All nodes must serve before and after each restart, but {e.Message}. See {members.Commands.Verb("status")}",
+                e
+            );
         }
 
         async Task<string?> MissingAsync()
         {
+            unreadyNode = null;
+            if (ServiceRules.WholeRing(await members.StatusesAsync(cancel)) is { } fault)
+                return fault;
             var boards = await Task.WhenAll(members.Names.Select(async n => (Name: n, Why: await members.WhyNotReadyAsync(n, cancel))));
-            var unready = boards.Where(board => board.Why is not null).ToList();
-            if (unready.Count == 0 || unready.Exists(board => board.Name == name))
-                return null;
-            unreadyNode = unready[0].Name;
-            return unready[0].Why;
+            nextServes |= boards.Any(board => board.Name == next && board.Why is null);
+            (unreadyNode, var why) = boards.FirstOrDefault(board => nextServes && board.Name != next && board.Why is not null);
+            return why;
         }
     }
 
@@ -153,19 +168,4 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
 
     private string Advice(string? node) =>
         node is null ? "" : $"{node} may be out of service. To put it back, run: {members.Commands.Verb($"restart {node}")}";
-
-    private async Task RequireHealthAsync(TimeSpan wait, CancellationToken cancel)
-    {
-        try
-        {
-            await members.UntilAsync(async () => ServiceRules.WholeRing(await members.StatusesAsync(cancel)), cancel, wait);
-        }
-        catch (UpgradeException e)
-        {
-            throw new UpgradeException(
-                $"All nodes must serve before and after each restart, but {e.Message}. See {members.Commands.Verb("status")}",
-                e
-            );
-        }
-    }
 }

@@ -16,8 +16,8 @@ public sealed class NodeDrainTests : IAsyncLifetime
 {
     private const int NoAnswer = 0;
 
-    /// <summary>Under this name, the server plays the board of a second node, which is always ready.</summary>
-    private const string ReadyHost = "localhost";
+    /// <summary>Under this name, the server plays the board of a second node.</summary>
+    private const string SecondHost = "localhost";
 
     private readonly TemporaryFolder _folder = new();
     private WebApplication _node = null!;
@@ -25,6 +25,7 @@ public sealed class NodeDrainTests : IAsyncLifetime
     private int _nodes = 1;
     private int _starts;
     private int _health;
+    private Func<int> _secondHealth = () => 200;
     private bool _daemonReachesBoard = true;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -47,8 +48,8 @@ public sealed class NodeDrainTests : IAsyncLifetime
         _node.MapPost("/v1/upgrade/installer", () => "{}");
         _node.MapGet("/health/ready", (HttpContext context) =>
         {
-            if (context.Request.Host.Host == ReadyHost)
-                context.Response.StatusCode = 200;
+            if (context.Request.Host.Host == SecondHost)
+                context.Response.StatusCode = _secondHealth();
             else if (_health == NoAnswer)
                 context.Abort();
             else
@@ -113,6 +114,37 @@ public sealed class NodeDrainTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_board_that_was_ready_is_not_restarted_for_a_later_503_while_another_is_unready()
+    {
+        var asked = 0;
+        (_nodes, _health, _secondHealth) = (2, 503, () => ++asked == 1 ? 200 : 503);
+        var restart = new RollingRestart(await MembersAsync(TimeSpan.FromSeconds(2)), null, SilentProgress.Instance);
+        var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2"], dryRun: false, Cancel));
+        Assert.StartsWith("n2 was not restarted", error.Message, StringComparison.Ordinal);
+        Assert.Equal(0, _starts);
+    }
+
+    [Fact]
+    public async Task Of_two_unready_boards_one_can_be_restarted_and_the_other_is_named()
+    {
+        (_nodes, _health, _secondHealth) = (2, 503, () => _starts == 0 ? 503 : 200);
+        var restart = new RollingRestart(await MembersAsync(), null, SilentProgress.Instance);
+        var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2"], dryRun: false, Cancel));
+        Assert.StartsWith("The restarts are done, but", error.Message, StringComparison.Ordinal);
+        Assert.Contains("restart n1", error.Message, StringComparison.Ordinal);
+        Assert.Equal(1, _starts);
+        Assert.Null(_journal.Node);
+    }
+
+    [Fact]
+    public async Task A_dry_run_after_an_interrupted_restart_does_not_claim_to_have_checked_the_ring()
+    {
+        _journal = new() { Node = "n1" };
+        var answer = await new RollingRestart(await MembersAsync(), null, SilentProgress.Instance).RunAsync(["n1"], dryRun: true, Cancel);
+        Assert.Equal("The ring is checked only when n1 is back in service. Nothing was changed.", answer.Message);
+    }
+
+    [Fact]
     public async Task An_upgrade_fails_if_the_board_stays_unready_and_can_put_the_node_back()
     {
         _health = 503;
@@ -132,16 +164,16 @@ public sealed class NodeDrainTests : IAsyncLifetime
         await new RollingRestart(await MembersAsync(), null, SilentProgress.Instance).RunAsync(["n1"], dryRun: false, Cancel);
 
     /// <summary>Without a wait, each check runs once.</summary>
-    private Task<UpgradeMembers> MembersAsync()
+    private Task<UpgradeMembers> MembersAsync(TimeSpan wait = default)
     {
         var ring = new RingConnection(null, null, [Url], _folder.At("key"), null, RingCommands.InFolder(_folder.Path), TextWriter.Null);
-        return UpgradeMembers.FindAsync(ring, TimeSpan.Zero, Cancel);
+        return UpgradeMembers.FindAsync(ring, wait, Cancel);
     }
 
     private RingReport Status()
     {
         var ring = Reports.Ring(_nodes);
-        string[] boards = [Url, Url.Replace("127.0.0.1", ReadyHost, StringComparison.Ordinal)];
+        string[] boards = [Url, Url.Replace("127.0.0.1", SecondHost, StringComparison.Ordinal)];
         return ring with
         {
             Ring = ring.Ring with { View = 0 }, // otherwise the command would save the address in the user's cache
