@@ -113,19 +113,14 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
                 if (await StatusAsync([node], c) is not { } status)
                     return false;
                 var entry = status.Nodes.FirstOrDefault(n => n.Name == node.Name);
-                last = entry is null
-                    ? "the ring does not know it yet"
-                    : $"it is {entry.State.Word()}{Why(entry)}, its replication is {entry.Replication.Word()}";
-                if (!status.Ring.Closed && entry is { State: NodeState.Alive })
-                    last = "it is alive, but the ring is not closed. That takes longer if a node has failed several times in a row";
-                if (
-                    !status.Ring.Closed
-                    || entry is not ({ State: NodeState.Maintenance } or { State: NodeState.Alive, InLoadBalancer: true })
-                )
+                if (WhyNotBack(entry, status.Ring.Closed) is { } why)
+                {
+                    last = why;
                     return false;
+                }
                 // The load balancer detects a killed board with a delay, so also ask the board.
                 last = $"its board is not ready at {ring.WebUrl(node)}";
-                return entry.State == NodeState.Maintenance || await IsReadyAsync(ring.WebUrl(node), c);
+                return entry is { State: NodeState.Maintenance } || await IsReadyAsync(ring.WebUrl(node), c);
             },
             timeout,
             StatusPause,
@@ -139,6 +134,18 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
             );
         }
     }
+
+    /// <returns>What a started node lacks according to the status; null if nothing.</returns>
+    internal static string? WhyNotBack(NodeStatus? node, bool isRingClosed) =>
+        node switch
+        {
+            null => "the ring does not know it yet",
+            { State: not (NodeState.Alive or NodeState.Maintenance) } =>
+                $"it is {node.State.Word()}{Why(node)}, its replication is {node.Replication.Word()}",
+            _ when !isRingClosed => "the ring is not closed (status says why; after repeated failures of a node, closing takes longer)",
+            { State: NodeState.Alive, InLoadBalancer: false } => $"it is not in the load balancer yet{Why(node)}",
+            _ => null,
+        };
 
     private void Remind(IRingProgress progress, string missing)
     {
