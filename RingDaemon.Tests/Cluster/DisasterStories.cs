@@ -151,6 +151,7 @@ public abstract class DisasterStories(TestRing ring)
         );
         Assert.DoesNotContain(since, e => e.Action == "repair this server");
         await ring.UntilAsync(s => s.Nodes.Single(n => n.Name == "n3").Logs is { AwaySince: null }, "n1 counts n3 as there", from: "n1");
+        // The status leaves out a node that has just returned. The next story on this ring needs the absence itself to have ended.
         var absences = Path.Combine(ring.Local.Folder.Node("n1").State, RetentionWatch.File);
         await Eventually.IsTrueAsync(() => !File.ReadAllText(absences).Contains("\"n3\"", StringComparison.Ordinal));
     }

@@ -27,7 +27,7 @@ public sealed class IdleStories(ITestOutputHelper output)
     [Theory]
     [InlineData(Engine.MariaDB)]
     [InlineData(Engine.MySQL)]
-    public async Task An_idle_server_gets_few_statements_also_with_an_open_page(Engine engine)
+    public async Task An_idle_server_gets_at_most_20_statements_a_second_and_30_with_an_open_page(Engine engine)
     {
         await using var ring = new OwnRing(engine, nodes: 3);
         await ring.UpAsync();
