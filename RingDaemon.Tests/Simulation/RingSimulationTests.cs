@@ -283,6 +283,21 @@ public class RingSimulationTests
     [Fact, Trait("Run", "all")]
     public async Task A_reset_of_servers_logs_loses_no_acknowledged_post() => await Hold(StoryDraw.Resets);
 
+    /// <summary>The other nodes cannot apply what n2 has. One of the resets comes just before n2 asks them.</summary>
+    [Fact]
+    public Task A_node_does_not_leave_with_posts_that_a_reset_took_out_of_its_position() =>
+        HoldAsync(Enumerable.Range(65, 12), tenths =>
+            "nodes 3; engine MySQL; zones 1; lasts 12; at 3 lock-tables n1 for 8; at 3 lock-tables n3 for 8; at 4.5 leave n2; "
+            + $"at {tenths / 10}.{tenths % 10} reset-log n2"
+        );
+
+    /// <summary>The first reset causes a resync. One of the second ones comes before the new log has grown.</summary>
+    [Fact]
+    public Task A_reset_just_after_a_resync_is_found() =>
+        HoldAsync(Enumerable.Range(45, 15), tenths =>
+            $"nodes 3; engine MySQL; zones 1; lasts 10; at 2 reset-log n2; at {tenths / 10}.{tenths % 10} reset-log n2"
+        );
+
     /// <summary>The repair copies rows from n1 to n3, whose replication is stopped. Then n1 loses its disk, so no log has them.</summary>
     [Fact]
     public async Task A_node_that_the_repair_after_a_reset_left_out_gets_the_rows_by_comparing()
@@ -335,6 +350,15 @@ public class RingSimulationTests
     {
         var story = StoryText.Read("nodes 2; minority readonly; lasts 12; at 4 lose-disk n1; at 6 recover n1");
         Assert.Null((await Task.Run(() => RingSimulation.Run(story), TestContext.Current.CancellationToken)).Violation);
+    }
+
+    private static async Task HoldAsync(IEnumerable<int> variants, Func<int, string> story)
+    {
+        var results = await Task.Run(
+            () => variants.Select(variant => RingSimulation.Run(StoryText.Read(story(variant)))).ToList(),
+            TestContext.Current.CancellationToken
+        );
+        AssertNone(results.Where(result => result.Violation is not null));
     }
 
     private static Task Hold(Func<ulong, Story> draw) => Hold(draw, StoryCount);

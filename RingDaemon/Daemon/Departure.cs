@@ -28,11 +28,15 @@ public sealed class Departure(
     public Task Gone => _gone.Task;
 
     /// <summary>Whether another member has executed everything that this server has. True also if there is no other member.</summary>
-    public async Task<bool> IsHeldElsewhereAsync(IReadOnlyList<Member> others, CancellationToken cancel)
+    /// <param name="log">Where the own log ended at the last check; null if that is unknown.</param>
+    public async Task<bool> IsHeldElsewhereAsync(IReadOnlyList<Member> others, LogEnd? log, CancellationToken cancel)
     {
         if (others.Count == 0)
             return true;
         var position = await own.PositionAsync(cancel);
+        // After a reset of the log, the position leaves out rows. The next check of the server starts a resync, which sends them.
+        if (log is not null && (await own.LogEndAsync(cancel)).IsBefore(log))
+            return false;
         var waits = others.Select(m => peers[m].WaitForAsync(position, PositionTimeout, cancel)).ToArray();
         foreach (var wait in waits)
         {

@@ -246,9 +246,9 @@ public sealed partial class RingAgent(
             case AgentEffect.Compare compare:
                 RunInBackground(work.CompareAsync(compare, _stopping), r => new AgentInput.Compared(r), new AgentInput.Compared(null));
                 break;
-            case AgentEffect.CheckCopy(var others):
+            case AgentEffect.CheckCopy(var others, var log):
                 RunInBackground(
-                    work.IsHeldElsewhereAsync(others, _stopping),
+                    work.IsHeldElsewhereAsync(others, log, _stopping),
                     held => new AgentInput.CopyChecked(held),
                     new AgentInput.CopyChecked(false)
                 );

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Connect.Node.Database;
 using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Membership;
+using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Ring;
 
 namespace Connect.RingDaemon.Daemon;
@@ -65,8 +66,8 @@ public sealed class ServerActions(
     public Task RepairAllAsync(CancellationToken cancel) => resync.RepairAllAsync(cancel);
 
     /// <inheritdoc cref="Departure.IsHeldElsewhereAsync"/>
-    public Task<bool> IsHeldElsewhereAsync(IReadOnlyList<Member> others, CancellationToken cancel) =>
-        departure.IsHeldElsewhereAsync(others, cancel);
+    public Task<bool> IsHeldElsewhereAsync(IReadOnlyList<Member> others, LogEnd? log, CancellationToken cancel) =>
+        departure.IsHeldElsewhereAsync(others, log, cancel);
 
     /// <inheritdoc cref="Departure.LeaveAsync"/>
     public Task LeaveAsync() => departure.LeaveAsync();

@@ -13,15 +13,19 @@ namespace Connect.RingDaemon.Replication;
 /// <param name="Bytes">The length of that file.</param>
 /// <param name="Written">The highest number of the server's own transactions in the log; 0 if there is none.</param>
 /// <param name="Began">The same at the beginning of the newest file.</param>
-public sealed record LogEnd(long File, long Bytes, long Written, long Began = 0)
+/// <param name="Executed">On MySQL, the number of all its transactions, also those of other servers. On MariaDB 0.</param>
+public sealed record LogEnd(long File, long Bytes, long Written, long Began = 0, long Executed = 0)
 {
     /// <summary>Whether the log was reset after it ended at <paramref name="earlier"/>.</summary>
-    /// <remarks>Also compares the transaction numbers, because <c>RESET MASTER TO 100</c> starts with a high file number.</remarks>
+    /// <remarks>Also compares the transaction numbers, because <c>RESET MASTER TO 100</c> starts with a high file number, and a log that
+    /// had just begun, as after a resync, is soon as long as before.</remarks>
     public bool IsBefore(LogEnd earlier) =>
         Written < earlier.Written
+        || (File == earlier.File && Executed < earlier.Executed)
         || ((File, Bytes).CompareTo((earlier.File, earlier.Bytes)) < 0 && (Began == 0 || Began < earlier.Written));
 
-    public override string ToString() => $"file {File}, byte {Bytes}, own transaction {Written}";
+    public override string ToString() =>
+        $"file {File}, byte {Bytes}, own transaction {Written}{(Executed > 0 ? $" ({Executed} of all servers)" : "")}";
 
     /// <summary>The highest number of an origin's transactions; 0 if there is none.</summary>
     internal static long Last(Engine engine, string? numbers, string origin) =>
@@ -49,6 +53,7 @@ internal sealed record NewestLog(string? File, long Bytes, string Numbers, strin
             File is null ? 0 : long.Parse(File[(File.LastIndexOf('.') + 1)..], CultureInfo.InvariantCulture),
             Bytes,
             LogEnd.Last(engine, Numbers, Origin),
-            LogEnd.Last(engine, start, Origin)
+            LogEnd.Last(engine, start, Origin),
+            engine == Engine.MySQL ? GtidSet.Parse(engine, Numbers).Count : 0
         );
 }

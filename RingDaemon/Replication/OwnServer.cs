@@ -35,7 +35,7 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
     private readonly SemaphoreSlim _changing = new(1, 1);
 
     /// <summary>The newest log at the last look, and the GTIDs at its beginning.</summary>
-    private (NewestLog Log, string? Start)? _newest;
+    private BegunLog? _newest;
 
     private protected OwnServer(IDialect dialect, DatabaseSettings settings, Account daemon)
     {
@@ -239,9 +239,11 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
     private LogEnd ReadLogEnd(DbConnection connection)
     {
         var log = ReadLog(connection);
-        var isKnown = _newest is { } before && before.Log.File == log.File && before.Log.Bytes <= log.Bytes;
-        var start = isKnown ? _newest!.Value.Start : ReadStart(connection, log.File);
-        _newest = (log, start);
+        var start =
+            _newest is { } before && before.Log.File == log.File && before.Log.Bytes <= log.Bytes
+                ? before.Start
+                : ReadStart(connection, log.File);
+        _newest = new(log, start);
         return log.End(_dialect is MySqlDialect ? Engine.MySQL : Engine.MariaDB, start);
     }
 
@@ -413,4 +415,7 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
             _changing.Release();
         }
     }
+
+    /// <summary>A class, because two threads can replace it.</summary>
+    private sealed record BegunLog(NewestLog Log, string? Start);
 }

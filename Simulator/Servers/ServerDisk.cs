@@ -52,7 +52,7 @@ internal sealed class ServerDisk
     public GtidSet Purged => SetOf(_purged);
 
     /// <summary>The end of the binary log, counted in transactions instead of bytes, including purged ones.</summary>
-    public LogEnd LogEnd => new(1, _log.Count, NextNumber - 1);
+    public LogEnd LogEnd => new(1, _log.Count, NextNumber - 1, Executed: Identity.Engine == Engine.MySQL ? Executed.Count : 0);
 
     /// <summary>The number of its next own transaction.</summary>
     public long NextNumber => (_written ?? LastOf(Identity.Origin)) + 1;

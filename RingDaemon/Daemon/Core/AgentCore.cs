@@ -440,7 +440,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         DecideResync();
         DecideWrites();
         if (_condition.MysqlFault is null && _draining.Ask(_now) is { } holders)
-            _effects.Add(new AgentEffect.CheckCopy(holders));
+            _effects.Add(new AgentEffect.CheckCopy(holders, _detector.History?.Log));
         _successor.Judge(_now, _view, _life.Phase, _own.RunningSource);
         DecideLinks();
         if (_draining.Leaves(_life.MayGo))

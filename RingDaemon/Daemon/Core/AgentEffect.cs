@@ -1,6 +1,7 @@
 using Connect.Node.Database;
 using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.Membership;
+using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Ring;
 
 namespace Connect.RingDaemon.Daemon.Core;
@@ -22,7 +23,8 @@ public abstract record AgentEffect
     public sealed record Compare(Member[] Others, string? Source, GtidSet? MustReach, IReadOnlyCollection<string> Apart) : AgentEffect;
 
     /// <summary>Ask whether one of these members has all data of this node. Ends with <see cref="AgentInput.CopyChecked"/>.</summary>
-    public sealed record CheckCopy(Member[] Others) : AgentEffect;
+    /// <param name="Log">Where the own log ended at the last check; null if that is unknown.</param>
+    public sealed record CheckCopy(Member[] Others, LogEnd? Log) : AgentEffect;
 
     /// <summary>Start a resync with this donor, or alone. Ends with <see cref="AgentInput.ResyncEnded"/>.</summary>
     public sealed record Resync(Damage Damage, Member? Donor) : AgentEffect;
