@@ -100,7 +100,7 @@ internal sealed partial class GuestCrawl
     private static partial Regex Link();
 
     /// <summary>Streams do not end, forms that lead back have a new address for each page, and filters only narrow a search.</summary>
-    [GeneratedRegex("/live($|\\?)|^/(signin|signup|language)|^/search\\?.*(since|solved|channel)=")]
+    [GeneratedRegex("/live($|\\?)|^/(signin|signup|language|scheme)|^/search\\?.*(since|solved|channel)=")]
     private static partial Regex Skipped();
 
     [GeneratedRegex("SECRET(-[a-z]+)*")]
