@@ -219,7 +219,7 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
         && Topic.IsOpenTo(p)
         && !IsDeleted
         && !IsErased
-        && (!IsHeld || p.Moderates || p == author || Topic.IsHandledBy(p, _written))
+        && (!(IsHeld || Topic.IsHeld) || p.Moderates || p == author || Topic.IsHandledBy(p, _written))
         && (!author.IsRemoved || Topic.Author.IsRemoved);
 
     public bool Allows(PostVersion version, Person p)
