@@ -25,6 +25,26 @@ public sealed class CatchUpTests
     public async Task A_flood_that_never_lets_a_node_become_level_does_not_keep_it_out(int written, int applied) =>
         Assert.True(await LackingAtEndAsync(written, applied) > 10);
 
+    /// <summary>A node can begin first although it lacks transactions. If it then took the position of its resync as reached, it would
+    /// report transactions as purged that no node has, and nobody could ever replicate from it.</summary>
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(20, false)]
+    public async Task A_node_that_is_behind_knows_whether_it_has_reached_the_position_of_its_resync(int mustReach, bool isReached)
+    {
+        using var peers = new Peers(_ => new Source { Last = 10 });
+        var catchUp = new CatchUp(new FakeServer { Position = UpTo(5) }, peers);
+        var result = await catchUp.LookAsync(
+            Members.View("n1").Members,
+            "n1",
+            "2",
+            UpTo(mustReach),
+            [],
+            TestContext.Current.CancellationToken
+        );
+        Assert.Equal((false, isReached), (result!.Done, result.Reached));
+    }
+
     /// <summary>Between two comparisons, n1 writes so many transactions, and the node applies at most so many.</summary>
     /// <returns>What the node lacks when the comparison says that it is done.</returns>
     private static async Task<long> LackingAtEndAsync(int written, int applied)

@@ -285,18 +285,27 @@ public class RingSimulationTests
 
     /// <summary>The other nodes cannot apply what n2 has. One of the resets comes just before n2 asks them.</summary>
     [Fact]
-    public Task A_node_does_not_leave_with_posts_that_a_reset_took_out_of_its_position() =>
-        HoldAsync(Enumerable.Range(65, 12), tenths =>
-            "nodes 3; engine MySQL; zones 1; lasts 12; at 3 lock-tables n1 for 8; at 3 lock-tables n3 for 8; at 4.5 leave n2; "
-            + $"at {tenths / 10}.{tenths % 10} reset-log n2"
+    public async Task A_node_does_not_leave_with_posts_that_a_reset_took_out_of_its_position()
+    {
+        const string Story =
+            "nodes 3; engine MySQL; zones 1; lasts 16; at 3 lock-tables n1 for 8; at 3 lock-tables n3 for 8; at 4.5 leave n2";
+        Assert.All(await ResetAtEachTenthAsync(Story, 65, 77), told =>
+            Assert.Equal((1, 1), (Count(told, "n2: stop serving"), Count(told, "n2: has left")))
         );
+    }
 
-    /// <summary>The first reset causes a resync. One of the second ones comes before the new log has grown.</summary>
+    /// <summary>The second reset comes during the resync after the first one, just after it, or later.</summary>
     [Fact]
-    public Task A_reset_just_after_a_resync_is_found() =>
-        HoldAsync(Enumerable.Range(45, 15), tenths =>
-            $"nodes 3; engine MySQL; zones 1; lasts 10; at 2 reset-log n2; at {tenths / 10}.{tenths % 10} reset-log n2"
-        );
+    public async Task A_reset_just_after_a_resync_is_found()
+    {
+        var runs = await ResetAtEachTenthAsync("nodes 3; engine MySQL; zones 1; lasts 10; at 2 reset-log n2", 45, 60);
+        Assert.Equal((1, 2), (Count(runs[0], "n2: stop serving"), Count(runs[^1], "n2: stop serving")));
+    }
+
+    /// <summary>n2 copies rows from n3, whose log is then reset. When no other node serves, n2 begins first.</summary>
+    [Fact]
+    public Task The_ring_closes_around_a_node_that_began_first_without_the_transactions_of_its_resync() =>
+        Hold(_ => StoryDraw.Resets(335), count: 1);
 
     /// <summary>The repair copies rows from n1 to n3, whose replication is stopped. Then n1 loses its disk, so no log has them.</summary>
     [Fact]
@@ -352,14 +361,19 @@ public class RingSimulationTests
         Assert.Null((await Task.Run(() => RingSimulation.Run(story), TestContext.Current.CancellationToken)).Violation);
     }
 
-    private static async Task HoldAsync(IEnumerable<int> variants, Func<int, string> story)
+    /// <summary>Plays a story once for each tenth of a second in a range, with a reset of the log of n2 at that time.</summary>
+    private static async Task<List<string[]>> ResetAtEachTenthAsync(string story, int first, int end)
     {
+        var stories = Enumerable.Range(first, end - first).Select(at => StoryText.Read($"{story}; at {at / 10}.{at % 10} reset-log n2"));
         var results = await Task.Run(
-            () => variants.Select(variant => RingSimulation.Run(StoryText.Read(story(variant)))).ToList(),
+            () => stories.Select(each => RingSimulation.Run(each, new() { Tells = true })).ToList(),
             TestContext.Current.CancellationToken
         );
         AssertNone(results.Where(result => result.Violation is not null));
+        return results.ConvertAll(result => result.Told.ToArray());
     }
+
+    private static int Count(string[] told, string text) => told.Count(line => line.Contains(text, StringComparison.Ordinal));
 
     private static Task Hold(Func<ulong, Story> draw) => Hold(draw, StoryCount);
 

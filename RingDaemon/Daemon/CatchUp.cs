@@ -133,9 +133,10 @@ public class CatchUp(IReplicationServer server, Peers peers)
                 ),
                 missing,
                 written,
-                sent
+                sent,
+                unreached.IsEmpty
             )
-            : new(false, null, missing, written, sent);
+            : new(false, null, missing, written, sent, unreached.IsEmpty);
     }
 
     private async Task<PeerPosition?> AskAsync(Member member, CancellationToken cancel)
