@@ -27,7 +27,7 @@ internal sealed class NodeStart(RingFolder folder, IRingProgress progress)
         }
         if (timeout is null)
             return;
-        progress.Doing($"Waiting for {name} to be alive");
+        progress.Doing($"Waiting for {name} to be ready");
         try
         {
             await new NodeReadiness(folder, ring, processes).RunAsync(name, timeout.Value, progress, cancel);

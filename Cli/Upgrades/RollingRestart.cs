@@ -14,6 +14,9 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
     /// <summary>A ring that is not healthy at the start gets this long, because a busy node can miss a single check.</summary>
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(15);
 
+    /// <summary>A board stays unready if so many checks in a row say so. One that serves all visitors alone can miss a few.</summary>
+    private const int ChecksOfUnreadyBoard = 5;
+
     /// <param name="names">The nodes, in the order of their restarts.</param>
     /// <param name="dryRun">Only checks, and lists the steps.</param>
     /// <exception cref="UpgradeException">A check or a node failed, or the command was interrupted.</exception>
@@ -86,13 +89,13 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
         }
     }
 
-    /// <summary>Waits until the ring is healthy and all boards are ready. If the next node's own board is never found ready, the others
-    /// need not be: it serves nobody, and the restart may mend it.</summary>
+    /// <summary>Waits until the ring is healthy and all boards are ready. If the next node's own board stays unready, the others need
+    /// not be: it serves nobody, and the restart may mend it.</summary>
     /// <param name="next">The node whose restart follows; null after the last one.</param>
     private async Task RequireServiceAsync(string? next, TimeSpan wait, CancellationToken cancel)
     {
         string? unreadyNode = null;
-        var nextServes = next is null;
+        var unreadyChecks = 0;
         try
         {
             await members.UntilAsync(MissingAsync, cancel, wait);
@@ -116,8 +119,10 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             if (ServiceRules.WholeRing(await members.StatusesAsync(cancel)) is { } fault)
                 return fault;
             var boards = await Task.WhenAll(members.Names.Select(async n => (Name: n, Why: await members.WhyNotReadyAsync(n, cancel))));
-            nextServes |= boards.Any(board => board.Name == next && board.Why is null);
-            (unreadyNode, var why) = boards.FirstOrDefault(board => nextServes && board.Name != next && board.Why is not null);
+            unreadyChecks = boards.Any(board => board.Name == next && board.Why is not null) ? unreadyChecks + 1 : 0;
+            if (unreadyChecks >= ChecksOfUnreadyBoard)
+                return null;
+            (unreadyNode, var why) = boards.FirstOrDefault(board => board.Name != next && board.Why is not null);
             return why;
         }
     }
