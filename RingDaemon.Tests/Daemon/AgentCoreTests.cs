@@ -158,6 +158,16 @@ public class AgentCoreTests
         Assert.Equal(DamageKind.LogReset, _n3.Report.Condition.Damage?.Kind);
     }
 
+    [Theory]
+    [InlineData(1, DamageKind.LogReset)]
+    [InlineData(2, null)] // after a crash
+    public void A_longer_log_with_fewer_transactions_was_reset_if_its_file_is_the_same(int file, DamageKind? damage)
+    {
+        Tell(new AgentInput.Joined(null, new(Mine, 0, [], new LogEnd(1, 200, 0, Executed: 50))));
+        Tell(Server(null, new(file, 900, 0, Executed: 3)));
+        Assert.Equal(damage, _n3.Report.Condition.Damage?.Kind);
+    }
+
     /// <summary>Copying the data to a new node resets its log.</summary>
     [Fact]
     public void A_log_reset_before_a_node_has_joined_is_no_damage()

@@ -36,7 +36,10 @@ public sealed class Departure(
         var position = await own.PositionAsync(cancel);
         // After a reset of the log, the position leaves out rows. The next check of the server starts a resync, which sends them.
         if (log is not null && (await own.LogEndAsync(cancel)).IsBefore(log))
+        {
+            await Task.Delay(PositionTimeout, time, cancel); // the caller asks again at once
             return false;
+        }
         var waits = others.Select(m => peers[m].WaitForAsync(position, PositionTimeout, cancel)).ToArray();
         foreach (var wait in waits)
         {

@@ -13,12 +13,12 @@ namespace Connect.RingDaemon.Replication;
 /// <param name="Bytes">The length of that file.</param>
 /// <param name="Written">The highest number of the server's own transactions in the log; 0 if there is none.</param>
 /// <param name="Began">The same at the beginning of the newest file.</param>
-/// <param name="Executed">On MySQL, the number of all its transactions, also those of other servers. On MariaDB 0.</param>
+/// <param name="Executed">On MySQL, how many transactions it has, including those of other servers. On MariaDB 0.</param>
 public sealed record LogEnd(long File, long Bytes, long Written, long Began = 0, long Executed = 0)
 {
     /// <summary>Whether the log was reset after it ended at <paramref name="earlier"/>.</summary>
     /// <remarks>Also compares the transaction numbers, because <c>RESET MASTER TO 100</c> starts with a high file number, and a log that
-    /// had just begun, as after a resync, is soon as long as before.</remarks>
+    /// had just begun, as after a resync, is soon as long as before. A crash can lose transactions too, but begins a new file.</remarks>
     public bool IsBefore(LogEnd earlier) =>
         Written < earlier.Written
         || (File == earlier.File && Executed < earlier.Executed)

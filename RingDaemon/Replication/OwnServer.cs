@@ -416,6 +416,6 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
         }
     }
 
-    /// <summary>A class, because two threads can replace it.</summary>
+    /// <summary>Two threads can replace it. Unlike a tuple, a reference is replaced in one step.</summary>
     private sealed record BegunLog(NewestLog Log, string? Start);
 }

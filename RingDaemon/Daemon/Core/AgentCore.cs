@@ -439,7 +439,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         DecideSharedIdentity();
         DecideResync();
         DecideWrites();
-        if (_condition.MysqlFault is null && _draining.Ask(_now) is { } holders)
+        if (_condition is { MysqlFault: null, Damage: null } && _draining.Ask(_now) is { } holders)
             _effects.Add(new AgentEffect.CheckCopy(holders, _detector.History?.Log));
         _successor.Judge(_now, _view, _life.Phase, _own.RunningSource);
         DecideLinks();
