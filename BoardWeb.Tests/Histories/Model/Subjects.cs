@@ -211,6 +211,8 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
 
     public bool IsReviewed { get; set; }
 
+    private bool IsWithheld => IsHeld || Topic.IsHeld;
+
     public bool IsPublished => !IsDeleted && !IsErased && !IsHeld;
     public IEnumerable<string> Addresses => [$"/p/{Id}", $"/api/v1/posts/{Id}/revisions", .. Topic.Addresses];
 
@@ -219,7 +221,7 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
         && Topic.IsOpenTo(p)
         && !IsDeleted
         && !IsErased
-        && (!(IsHeld || Topic.IsHeld) || p.Moderates || p == author || Topic.IsHandledBy(p, _written))
+        && (!IsWithheld || p.Moderates || p == author || Topic.IsHandledBy(p, _written))
         && (!author.IsRemoved || Topic.Author.IsRemoved);
 
     public bool Allows(PostVersion version, Person p)
@@ -227,7 +229,7 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
         if (p.Moderates || p == author || p == version.Coauthor)
             return !IsErased && FormerTopics.Append(Topic).Any(topic => topic.IsOpenTo(p));
         var wasOpen = !version.IsHidden && (p != Person.Guest || !version.WasClosedToGuests);
-        var moderates = IsHeld ? Topic.IsHandledBy(p, _written) : Topic.IsModeratedBy(p);
+        var moderates = IsWithheld ? Topic.IsHandledBy(p, _written) : Topic.IsModeratedBy(p);
         var reads = Shows(Versions[^1], p) || (moderates && !IsErased && !author.IsRemoved);
         return reads && (version == Versions[^1] || wasOpen);
     }
