@@ -14,8 +14,9 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
     /// <summary>A ring that is not healthy at the start gets this long, because a busy node can miss a single check.</summary>
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>A board stays unready if so many checks in a row say so. One that serves all visitors alone can miss a few.</summary>
-    private const int ChecksOfUnreadyBoard = 5;
+    /// <summary>A board serves nobody if it fails all checks for this long. A busy one can fail a few.</summary>
+    private static readonly TimeSpan UnreadyAfter = TimeSpan.FromSeconds(3),
+        CheckEvery = TimeSpan.FromMilliseconds(250);
 
     /// <param name="names">The nodes, in the order of their restarts.</param>
     /// <param name="dryRun">Only checks, and lists the steps.</param>
@@ -95,7 +96,7 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
     private async Task RequireServiceAsync(string? next, TimeSpan wait, CancellationToken cancel)
     {
         string? unreadyNode = null;
-        var unreadyChecks = 0;
+        var nextServes = next is null;
         try
         {
             await members.UntilAsync(MissingAsync, cancel, wait);
@@ -119,11 +120,15 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             if (ServiceRules.WholeRing(await members.StatusesAsync(cancel)) is { } fault)
                 return fault;
             var boards = await Task.WhenAll(members.Names.Select(async n => (Name: n, Why: await members.WhyNotReadyAsync(n, cancel))));
-            unreadyChecks = boards.Any(board => board.Name == next && board.Why is not null) ? unreadyChecks + 1 : 0;
-            if (unreadyChecks >= ChecksOfUnreadyBoard)
-                return null;
             (unreadyNode, var why) = boards.FirstOrDefault(board => board.Name != next && board.Why is not null);
-            return why;
+            if (why is not null && !nextServes)
+                nextServes = await Eventually.TrueAsync(
+                    async _ => await members.WhyNotReadyAsync(next!, cancel) is null,
+                    UnreadyAfter,
+                    CheckEvery,
+                    cancel
+                );
+            return nextServes ? why : null;
         }
     }
 

@@ -114,32 +114,25 @@ public sealed class NodeDrainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_board_that_misses_some_checks_is_not_restarted_while_another_is_unready()
+    public async Task A_board_that_is_ready_only_once_is_not_restarted_while_another_is_unready()
     {
         var asked = 0;
-        (_nodes, _health, _secondHealth) = (2, 503, () => ++asked % 3 == 0 ? 200 : 503);
-        var restart = new RollingRestart(await MembersAsync(TimeSpan.FromSeconds(4)), null, SilentProgress.Instance);
+        (_nodes, _health, _secondHealth) = (2, 503, () => ++asked == 2 ? 200 : 503);
+        var restart = new RollingRestart(await MembersAsync(TimeSpan.FromSeconds(1)), null, SilentProgress.Instance);
         var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2"], dryRun: false, Cancel));
         Assert.StartsWith("n2 was not restarted", error.Message, StringComparison.Ordinal);
         Assert.Equal(0, _starts);
     }
 
     [Fact]
-    public async Task Of_two_unready_boards_one_can_be_restarted()
+    public async Task Of_two_unready_boards_one_can_be_restarted_and_the_other_is_named()
     {
-        (_nodes, _health, _secondHealth) = (2, 503, () => _health = _starts == 0 ? 503 : 200);
-        var restart = new RollingRestart(await MembersAsync(TimeSpan.FromMinutes(1)), null, SilentProgress.Instance);
-        Assert.True((await restart.RunAsync(["n2"], dryRun: false, Cancel)).Done);
+        (_nodes, _health, _secondHealth) = (2, 503, () => _starts == 0 ? 503 : 200);
+        var restart = new RollingRestart(await MembersAsync(), null, SilentProgress.Instance);
+        var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2"], dryRun: false, Cancel));
         Assert.Equal(1, _starts);
-    }
-
-    [Fact]
-    public async Task A_restart_that_ends_while_another_board_is_unready_names_it()
-    {
-        (_nodes, _health, _secondHealth) = (2, 200, () => _starts == 0 ? 200 : 503);
-        var error = await Assert.ThrowsAsync<UpgradeException>(RestartAsync);
         Assert.StartsWith("The restarts are done, but", error.Message, StringComparison.Ordinal);
-        Assert.Contains("restart n2", error.Message, StringComparison.Ordinal);
+        Assert.Contains("restart n1", error.Message, StringComparison.Ordinal);
         Assert.Null(_journal.Node);
     }
 
