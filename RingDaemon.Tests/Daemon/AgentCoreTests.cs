@@ -230,8 +230,10 @@ public class AgentCoreTests
             new AgentInput.ViewChanged(Members.View("n1! n2! n3"), Complete: true),
             Server(null)
         );
-        var alone = new AgentInput.Compared(new(Done: true, null, 0, 0, Reached: false));
+        var reached = Donors.Only("1");
+        var alone = new AgentInput.Compared(new(Done: true, null, 0, 0, Unreached: Donors.Except(reached)));
         Assert.NotNull(Done<AgentEffect.ResyncCompleted>(alone)); // a restarted daemon must not wait for a donor
+        Assert.Equal($"{reached}", Find<AgentEffect.Announce>()!.Gaps);
         Assert.Equal(Phase.Serving, _n3.Report.Phase);
         Tell(new AgentInput.ViewChanged(Three, Complete: true));
         Assert.Equal(Phase.Joining, _n3.Report.Phase);
@@ -645,6 +647,16 @@ public class AgentCoreTests
         Assert.Null(Find<AgentEffect.Leave>());
         Assert.NotNull(Done<AgentEffect.Leave>(new AgentInput.CopyChecked(Elsewhere: true)));
         Assert.Null(Done<AgentEffect.Leave>(new AgentInput.Tick())); // once
+    }
+
+    /// <summary>Its position does not show which rows it has.</summary>
+    [Fact]
+    public void A_node_that_needs_a_resync_does_not_ask_whether_another_has_all_of_its_data()
+    {
+        Serving();
+        Tell(new AgentInput.RequestsChanged(new(Maintenance: true, Leave: false)), new AgentInput.Damaged(Lost));
+        Pass(2.6);
+        Assert.Null(Done<AgentEffect.CheckCopy>(Server("n2")));
     }
 
     [Fact]

@@ -28,9 +28,9 @@ public sealed class CatchUpTests
     /// <summary>A node can begin first although it lacks transactions. If it then took the position of its resync as reached, it would
     /// report transactions as purged that no node has, and nobody could ever replicate from it.</summary>
     [Theory]
-    [InlineData(5, true)]
-    [InlineData(20, false)]
-    public async Task A_node_that_is_behind_knows_whether_it_has_reached_the_position_of_its_resync(int mustReach, bool isReached)
+    [InlineData(5, null)]
+    [InlineData(20, 15L)]
+    public async Task A_node_that_is_behind_knows_what_it_lacks_of_the_position_of_its_resync(int mustReach, long? lacking)
     {
         using var peers = new Peers(_ => new Source { Last = 10 });
         var catchUp = new CatchUp(new FakeServer { Position = UpTo(5) }, peers);
@@ -42,7 +42,7 @@ public sealed class CatchUpTests
             [],
             TestContext.Current.CancellationToken
         );
-        Assert.Equal((false, isReached), (result!.Done, result.Reached));
+        Assert.Equal((false, lacking), (result!.Done, result.Unreached?.Count));
     }
 
     /// <summary>Between two comparisons, n1 writes so many transactions, and the node applies at most so many.</summary>

@@ -12,9 +12,9 @@ namespace Connect.RingDaemon.Daemon;
 /// <param name="Missing">How many transactions of its goal it still lacks.</param>
 /// <param name="Written">The number of its server's own last transaction; 0 if there is none.</param>
 /// <param name="Sent">Its source has some of the missing transactions.</param>
-/// <param name="Reached">It has reached the position that a resync requires. If no other member is there, it can continue without
-/// that.</param>
-public sealed record CatchUpResult(bool Done, Damage? Damage, long Missing, long Written, bool Sent = false, bool Reached = true);
+/// <param name="Unreached">What it lacks of the position that a resync requires; null if nothing. If no other member serves, it can
+/// continue without that.</param>
+public sealed record CatchUpResult(bool Done, Damage? Damage, long Missing, long Written, bool Sent = false, GtidSet? Unreached = null);
 
 /// <summary>
 /// Compares a joining node with the members that answer. Its goal is the position that the serving members had at the first comparison.
@@ -78,9 +78,9 @@ public class CatchUp(IReplicationServer server, Peers peers)
                 written
             );
         }
-        var unreached = mustReach?.Except(own) ?? GtidSet.Empty(own.Engine);
+        var unreached = mustReach is null || own.Contains(mustReach) ? null : mustReach.Except(own);
         if (answers.Length == 0)
-            return new(others.Count == 0, null, 0, written, Reached: unreached.IsEmpty);
+            return new(others.Count == 0, null, 0, written, Unreached: unreached);
         foreach (var (member, position) in answered)
             _goals.TryAdd((member.Name, position.Identity.Origin), position.Executed);
         bool Serves(Member member) => member.Facts.Phase is Phase.Serving or Phase.Leaving && !apart.Contains(member.Name);
@@ -104,7 +104,7 @@ public class CatchUp(IReplicationServer server, Peers peers)
         var missing = goal.Except(own).Count;
         if (missing == 0)
         {
-            return unreached.IsEmpty
+            return unreached is null
                 ? new(true, null, 0, written)
                 : new(
                     false,
@@ -115,7 +115,7 @@ public class CatchUp(IReplicationServer server, Peers peers)
                     ),
                     unreached.Count,
                     written,
-                    Reached: false
+                    Unreached: unreached
                 );
         }
         GtidSet Union(IEnumerable<GtidSet> sets) => sets.Aggregate(GtidSet.Empty(own.Engine), (all, held) => all.Union(held));
@@ -134,9 +134,9 @@ public class CatchUp(IReplicationServer server, Peers peers)
                 missing,
                 written,
                 sent,
-                unreached.IsEmpty
+                unreached
             )
-            : new(false, null, missing, written, sent, unreached.IsEmpty);
+            : new(false, null, missing, written, sent, unreached);
     }
 
     private async Task<PeerPosition?> AskAsync(Member member, CancellationToken cancel)

@@ -278,13 +278,12 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         // A node that has all data but does not replicate would fall behind as soon as it serves.
         var follows = _controller.Plan.Source is null || _own.Status.Running;
         _condition = _condition with { CaughtUp = (result.Done && follows) || _catchUp.MayBeginFirst(_now, result, _view) };
-        if (_condition.CaughtUp && _catchUp.MustReach is not null)
+        if (_condition.CaughtUp && _catchUp.MustReach is { } mustReach)
         {
-            if (result.Reached)
-            {
-                SaveGaps(_catchUp.MustReach); // rows that were copied before their transactions arrived were skipped, and not logged
+            // Rows that were copied before their transactions arrived were skipped, and not logged.
+            SaveGaps(result.Unreached is { } unreached ? mustReach.Except(unreached) : mustReach);
+            if (result.Unreached is null)
                 _catchUp.MustReach = null;
-            }
             _effects.Add(new AgentEffect.ResyncCompleted());
         }
         ReportDamage(_detector.LostTransactions(_own.Identity, result.Written));
