@@ -85,13 +85,14 @@ def cut:
   | group_by((.before + .after) / 2 * $count / $total | floor)
   | map(map(.tests[]));
 
+# Histories go by name, or the other tests of their classes would be reported as not run.
 def filter:
   if $run == "pattern" then ["-method", "*\($only)*"]
-  elif $run == "promises" then map(name) | unique | map("-method", .)
+  elif $run == "promises" or .[0].part == "histories" then map(name) | unique | map("-method", .)
   else (if $run | IN("all", "fast") then map(.Class) | unique | map("-class", .) else map(name) | unique | map("-method", .) end)
     + [(if .[0] | has_trait("Needs") then "-trait" else "-trait-" end), "Needs=idle machine"]
     + (if $run != "overdue" then (if $run == "all" then [] else ["-trait-", "Run=all"] end)
-      elif (.[0] | has_trait("Needs")) or .[0].part == "histories" then []
+      elif .[0] | has_trait("Needs") then []
       else ["-trait", "Run=all"]
       end)
   end;
