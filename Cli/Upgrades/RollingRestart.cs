@@ -120,7 +120,8 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             if (ServiceRules.WholeRing(await members.StatusesAsync(cancel)) is { } fault)
                 return fault;
             var boards = await Task.WhenAll(members.Names.Select(async n => (Name: n, Why: await members.WhyNotReadyAsync(n, cancel))));
-            (unreadyNode, var why) = boards.FirstOrDefault(board => board.Name != next && board.Why is not null);
+            var (other, why) = boards.FirstOrDefault(board => board.Name != next && board.Why is not null);
+            nextServes |= boards.Any(board => board.Name == next && board.Why is null);
             if (why is not null && !nextServes)
                 nextServes = await Eventually.TrueAsync(
                     async _ => await members.WhyNotReadyAsync(next!, cancel) is null,
@@ -128,6 +129,7 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
                     CheckEvery,
                     cancel
                 );
+            unreadyNode = other;
             return nextServes ? why : null;
         }
     }

@@ -113,11 +113,13 @@ public sealed class NodeDrainTests : IAsyncLifetime
         Assert.Equal(0, _starts);
     }
 
-    [Fact]
-    public async Task A_board_that_is_ready_only_once_is_not_restarted_while_another_is_unready()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_board_that_is_ready_only_once_is_not_restarted_while_another_is_unready(int readyCheck)
     {
         var asked = 0;
-        (_nodes, _health, _secondHealth) = (2, 503, () => ++asked == 2 ? 200 : 503);
+        (_nodes, _health, _secondHealth) = (2, 503, () => ++asked == readyCheck ? 200 : 503);
         var restart = new RollingRestart(await MembersAsync(TimeSpan.FromSeconds(1)), null, SilentProgress.Instance);
         var error = await Assert.ThrowsAsync<UpgradeException>(() => restart.RunAsync(["n2"], dryRun: false, Cancel));
         Assert.StartsWith("n2 was not restarted", error.Message, StringComparison.Ordinal);
