@@ -230,7 +230,7 @@ public class AgentCoreTests
             new AgentInput.ViewChanged(Members.View("n1! n2! n3"), Complete: true),
             Server(null)
         );
-        var reached = Donors.Only("1");
+        var reached = GtidSet.Parse(Donors.Engine, "1-1-5,2-2-4");
         var alone = new AgentInput.Compared(new(Done: true, null, 0, 0, Unreached: Donors.Except(reached)));
         Assert.NotNull(Done<AgentEffect.ResyncCompleted>(alone)); // a restarted daemon must not wait for a donor
         Assert.Equal($"{reached}", Find<AgentEffect.Announce>()!.Gaps);

@@ -12,8 +12,8 @@ namespace Connect.RingDaemon.Daemon;
 /// <param name="Missing">How many transactions of its goal it still lacks.</param>
 /// <param name="Written">The number of its server's own last transaction; 0 if there is none.</param>
 /// <param name="Sent">Its source has some of the missing transactions.</param>
-/// <param name="Unreached">What it lacks of the position that a resync requires; null if nothing. If no other member serves, it can
-/// continue without that.</param>
+/// <param name="Unreached">The transactions that it lacks of the position that a resync requires; null if there are none. If no other
+/// member serves, it can serve without them.</param>
 public sealed record CatchUpResult(bool Done, Damage? Damage, long Missing, long Written, bool Sent = false, GtidSet? Unreached = null);
 
 /// <summary>

@@ -280,7 +280,8 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         _condition = _condition with { CaughtUp = (result.Done && follows) || _catchUp.MayBeginFirst(_now, result, _view) };
         if (_condition.CaughtUp && _catchUp.MustReach is { } mustReach)
         {
-            // Rows that were copied before their transactions arrived were skipped, and not logged.
+            // Rows that were copied before their transactions arrived were skipped, and not logged. Transactions that it lacks are no
+            // gaps: no node may have them any more, and then none could ever replicate from it.
             SaveGaps(result.Unreached is { } unreached ? mustReach.Except(unreached) : mustReach);
             if (result.Unreached is null)
                 _catchUp.MustReach = null;
