@@ -32,6 +32,7 @@ public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mys
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
     [InlineData("47427c06")]
+    [InlineData("73929277")]
     public async Task Every_example_of_a_release_still_runs(string commit) =>
         await AssertRunsAsync(await File.ReadAllTextAsync(new StoredRelease(commit).ExamplesFile), mariaDb);
 

@@ -41,6 +41,8 @@ public sealed class CompatibilityTests(MariaDbStage stage)
             new TheoryDataRow<string, Engine>("b75edffa", Engine.MySQL).WithTrait("Run", "all"),
             new TheoryDataRow<string, Engine>("47427c06", Engine.MariaDB),
             new TheoryDataRow<string, Engine>("47427c06", Engine.MySQL).WithTrait("Run", "all"),
+            new TheoryDataRow<string, Engine>("73929277", Engine.MariaDB),
+            new TheoryDataRow<string, Engine>("73929277", Engine.MySQL).WithTrait("Run", "all"),
         };
 
     [Theory]
@@ -50,6 +52,7 @@ public sealed class CompatibilityTests(MariaDbStage stage)
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
     [InlineData("47427c06")]
+    [InlineData("73929277")]
     public async Task Every_interface_of_a_release_still_exists(string commit)
     {
         var offered = await File.ReadAllLinesAsync(new StoredRelease(commit).InterfacesFile);
@@ -62,6 +65,7 @@ public sealed class CompatibilityTests(MariaDbStage stage)
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
     [InlineData("47427c06")]
+    [InlineData("73929277")]
     public void The_settings_of_a_ring_mean_what_they_meant_in_its_release(string commit)
     {
         var release = new StoredRelease(commit);
@@ -72,6 +76,7 @@ public sealed class CompatibilityTests(MariaDbStage stage)
 
     [Theory]
     [InlineData("47427c06")]
+    [InlineData("73929277")]
     public void The_backup_of_a_release_gives_the_settings_of_its_ring(string commit)
     {
         var release = new StoredRelease(commit);

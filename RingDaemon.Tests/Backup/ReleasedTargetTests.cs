@@ -22,6 +22,8 @@ public sealed class ReleasedTargetTests
             new TheoryDataRow<string, string>("b75edffa", "mysql").WithTrait("Run", "all"),
             new TheoryDataRow<string, string>("47427c06", "mariadb"),
             new TheoryDataRow<string, string>("47427c06", "mysql").WithTrait("Run", "all"),
+            new TheoryDataRow<string, string>("73929277", "mariadb"),
+            new TheoryDataRow<string, string>("73929277", "mysql").WithTrait("Run", "all"),
         };
 
     [Theory, MemberData(nameof(Releases))]

@@ -106,6 +106,12 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
     public Task A_ring_of_47427c06_is_upgraded_under_posts_and_both_releases_continue_each_other_s_backups(Engine engine) =>
         UpgradeWithBackupsAsync("47427c06", engine);
 
+    [Theory]
+    [InlineData(Engine.MariaDB)]
+    [InlineData(Engine.MySQL)]
+    public Task A_ring_of_73929277_is_upgraded_under_posts_and_both_releases_continue_each_other_s_backups(Engine engine) =>
+        UpgradeWithBackupsAsync("73929277", engine);
+
     private async Task UpgradeWithBackupsAsync(string commit, Engine engine)
     {
         await StartAsync(commit, engine);
@@ -138,6 +144,7 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
     [InlineData("47427c06")]
+    [InlineData("73929277")]
     public async Task The_folder_of_connect_run_keeps_its_posts_and_sessions_from_a_release_to_this_build_and_back(string commit)
     {
         await GetProgramsAsync(commit);
@@ -173,6 +180,7 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
     [InlineData("47427c06")]
+    [InlineData("73929277")]
     public async Task The_backup_and_the_export_of_a_running_release_give_new_rings_with_every_post(string commit)
     {
         await StartAsync(commit);

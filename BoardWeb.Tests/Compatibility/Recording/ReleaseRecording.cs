@@ -31,7 +31,7 @@ public sealed class ReleaseRecording(MariaDbStage stage, MySqlStage mysql)
         if (Directory.Exists(release.Folder))
             Directory.Delete(release.Folder, recursive: true);
         Directory.CreateDirectory(release.Folder);
-        await File.WriteAllLinesAsync(release.InterfacesFile, await Interfaces.ListAsync(stage));
+        await File.WriteAllLinesAsync(release.InterfacesFile, DocumentedNames.Among(await Interfaces.ListAsync(stage)));
         await File.WriteAllTextAsync(release.ExamplesFile, ApiExampleTests.Script());
         await File.WriteAllTextAsync(release.SettingsFile, JsonSerializer.Serialize(SampleSettings.Write(release), Indented) + "\n");
         var node = await ReaderAsync(bucket);

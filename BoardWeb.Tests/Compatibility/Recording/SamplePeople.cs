@@ -4,6 +4,7 @@ using Connect.BoardWeb.Tests.Accounts;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using OtpNet;
+using Xunit;
 
 namespace Connect.BoardWeb.Tests.Compatibility.Recording;
 
@@ -59,6 +60,7 @@ internal static class SamplePeople
             board.Reads(person.Token, "channels");
         }
         await AddTokensAsync(board, member, topic);
+        await KeepTokenAsync(board);
 
         async Task<Person> AuthorAsync(string name)
         {
@@ -66,6 +68,22 @@ internal static class SamplePeople
             await board.ReplyAsync(person.Token, topic, $"A post with {name.Length} letters above it");
             return person;
         }
+    }
+
+    /// <summary>Tokens from before and after a sign-out and a reset. A later release must not revoke one for these past events.</summary>
+    private static async Task KeepTokenAsync(Recorder board)
+    {
+        using var browser = new PlainBrowser(board.Stage.A.Url);
+        await browser.SignUpAsync("Frida");
+        var before = await board.PersonAsync("Frida");
+        await browser.GoAsync("/account");
+        await browser.SendAsync("form[action*=everywhere]");
+        var code = (string)(await board.CallAsync(board.Admin, $"POST accounts/{before.Id}/reset", "{}"))["code"]!;
+        await browser.GoAsync($"/reset?code={code}");
+        await browser.SendAsync("main form", ("Password", "a password after the reset"));
+        Assert.StartsWith("/signin", browser.Path, StringComparison.Ordinal);
+        board.Reads(before.Token, "blocks");
+        board.Reads((await board.PersonAsync("Frida")).Token, "blocks");
     }
 
     /// <summary>Tokens that an administrator has made, and a revoked one.</summary>

@@ -6,7 +6,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Tests.Compatibility.Recording;
 
-/// <summary>A weekly event with answers and a cancelled date, a ticked task, and a personal calendar.</summary>
+/// <summary>A weekly event with answers, a cancelled and a changed date, a ticked task, and a personal calendar.</summary>
 internal static class SampleSeries
 {
     public static async Task AddAsync(Recorder board)
@@ -26,6 +26,7 @@ internal static class SampleSeries
         await board.CallAsync(dora.Token, $"PUT {path}/answer", $$"""{"answer":"cannot","date":"{{second:O}}"}""");
         await board.CallAsync(board.Admin, $"PUT {path}/date", $$"""{"date":"{{first:O}}","cancelled":true}""");
         await TellAsync(board, dora, post, first);
+        await board.CallAsync(board.Admin, $"PUT {path}/date", $$"""{"date":"{{second:O}}","place":"At the lock"}""");
         await board.CallAsync(board.Admin, $"PUT posts/{post}/shared");
         await board.CallAsync(dora.Token, $"PUT posts/{post}", """{"body":"- [x] Bring oars"}""");
 
