@@ -75,7 +75,10 @@ internal static class RepairText
     {
         if (now.Equal)
         {
-            output.WriteLine($"{terminal.Good("equal")}: all nodes have the same rows.");
+            output.WriteLine(
+                $"{terminal.Good("equal")}: {(now.NotCompared.Count == 0 ? "all" : "the compared")} nodes have the same rows."
+            );
+            NotCompared(output, now);
             return;
         }
         var count = $"{RowCount.Text(now.Differences.Count)}{(now.MoreDifferences ? " or more" : "")}";
@@ -84,11 +87,19 @@ internal static class RepairText
             output,
             $"{terminal.Bad("not equal")}: {string.Join("; ", reasons.Skip(now.Differences.Count == 0 ? 1 : 0).Where(r => r.Length > 0))}"
         );
+        NotCompared(output, now);
         foreach (var row in now.Differences.Take(Named))
             WrappedText.Write(output, $"  {row.Table} {row.Key}: {What(row)}");
         if (now.Differences.Count > Named)
             output.WriteLine($"  and {now.Differences.Count - Named} more");
         Next(output, now.Differences, commands);
+    }
+
+    /// <summary>Names the members about whose rows a comparison says nothing.</summary>
+    public static void NotCompared(TextWriter output, ChecksumReport report)
+    {
+        if (report.NotComparedText() is { } text)
+            WrappedText.Write(output, text);
     }
 
     /// <summary>The commands that an operator can use next. If no version of the rows is the most common one, the operator has to

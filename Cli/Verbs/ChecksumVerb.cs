@@ -130,6 +130,7 @@ internal static class ChecksumVerb
             var why = string.Join("; ", reasons.Where(r => r.Length > 0));
             WrappedText.Write(output, $"{terminal.Bad("not equal")}{(why.Length > 0 ? ": " + why : "")}");
         }
+        RepairText.NotCompared(output, report);
         var differing = report.Tables.Where(t => !t.Equal).ToList();
         if (differing.Count > 0)
         {

@@ -121,6 +121,7 @@ internal static class RepairVerb
     {
         var now = (await daemon.GetAsync("/v1/checksum", cancel, Deadline)).Read<ChecksumReport>();
         answer["equal"] = now.Equal;
+        answer["notCompared"] = DaemonJson.Write(now.NotCompared);
         answer["differences"] = DaemonJson.Write(now.Differences);
         return now;
     }

@@ -24,6 +24,13 @@ public sealed record ChecksumReport(
 {
     /// <summary>Most rows that are named.</summary>
     public const int MaxDifferences = 1000;
+
+    /// <summary>Members that were not asked, because they or their database servers are down. Empty from an earlier release.</summary>
+    public IReadOnlyList<string> NotCompared { get; init; } = [];
+
+    /// <summary>A sentence that names <see cref="NotCompared"/>; null if there are none.</summary>
+    public string? NotComparedText() =>
+        NotCompared.Count == 0 ? null : $"Not compared, because the node or its database server is down: {string.Join(", ", NotCompared)}.";
 }
 
 /// <summary>One table on all nodes. The keys of the dictionaries are the names of the nodes.</summary>

@@ -1,6 +1,7 @@
 using Connect.Cli.Output;
 using Connect.Cli.Verbs;
 using Connect.Node.Ring;
+using Connect.RingDaemon.Api;
 using Connect.RingDaemon.Tests.Cli;
 using Xunit;
 
@@ -158,6 +159,18 @@ public sealed class ChecksumTextTests
             """,
             Text(Compared(("n1", "ab", 3), ("n2", "cd", 4)) with { Note = "n3 did not answer" })
         );
+
+    [Fact]
+    public void The_command_a_repair_and_the_console_name_the_nodes_that_were_not_compared()
+    {
+        const string Sentence = "Not compared, because the node or its database server is down: n3.";
+        var report = Compared(("n1", "ab", 3), ("n2", "ab", 3)) with { NotCompared = ["n3"] };
+        Assert.Equal($"equal: 2 nodes, 1 tables, 3 rows on each node\n{Sentence}\n", Text(report));
+        Assert.Equal($"The same rows are on n1, n2. {Sentence}", ConsoleActions.Describe(report, []).Message);
+        using var output = new StringWriter();
+        RepairText.Left(output, Terminal.Plain, report, RingCommands.InFolder("/r"));
+        Assert.Equal($"equal: the compared nodes have the same rows.\n{Sentence}\n", output.ToString());
+    }
 
     private static ChecksumReport Compared(params (string Node, string Digest, long Rows)[] copies)
     {

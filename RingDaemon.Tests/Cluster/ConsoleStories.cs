@@ -29,6 +29,7 @@ public sealed partial class ConsoleStories(MariaDbRing ring, Chromium chromium) 
         await Expect(page.Locator("#drawing .works[data-link='n1>n3']")).ToHaveCountAsync(1);
         await Expect(page.Locator("#recent .unheard")).ToContainTextAsync("n2");
         await Expect(postsOfN2).ToHaveAttributeAsync("data-points", AboveZero());
+        Assert.Equal(["n2"], (await ring.CompareAsync("n1")).NotCompared);
         await ring.StartAsync("n2");
         await ring.HealthyAsync();
 

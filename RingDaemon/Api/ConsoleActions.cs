@@ -83,10 +83,14 @@ public sealed class ConsoleActions(NodeSettings settings, MemberReports reports,
         return left > TimeSpan.Zero ? await ChecksumAsync([.. steps], left, cancel) : Unfinished;
     }
 
-    private async Task<ConsoleAnswer> ChecksumAsync(IReadOnlyList<string> done, TimeSpan deadline, CancellationToken cancel)
+    private async Task<ConsoleAnswer> ChecksumAsync(IReadOnlyList<string> done, TimeSpan deadline, CancellationToken cancel) =>
+        await members.GetAsync<ChecksumReport>(settings.Daemon.Url, "/v1/checksum", deadline, cancel) is { } report
+            ? new(Describe(report, done), null)
+            : Unfinished;
+
+    /// <param name="done">The steps before the comparison.</param>
+    internal static OperatorAnswer Describe(ChecksumReport report, IReadOnlyList<string> done)
     {
-        if (await members.GetAsync<ChecksumReport>(settings.Daemon.Url, "/v1/checksum", deadline, cancel) is not { } report)
-            return Unfinished;
         var nodes = string.Join(", ", report.Tables.SelectMany(t => t.Rows.Keys).Distinct().Order(StringComparer.Ordinal));
         var count = $"{(report.MoreDifferences ? "more than " : "")}{RowCount.Text(report.Differences.Count)}";
         var message = report switch
@@ -98,7 +102,8 @@ public sealed class ConsoleActions(NodeSettings settings, MemberReports reports,
         var rows = report
             .Differences.Take(NamedRows)
             .Select(r => $"{r.Table} {r.Key} {(r.Conflict ? "has different contents" : $"is missing on {string.Join(", ", r.Missing)}")}");
-        return new(new(report.Equal, $"{message} {report.Note}".TrimEnd(), [.. done, .. rows, .. Skipped(report.Unheard)]), null);
+        string?[] sentences = [message, report.NotComparedText(), report.Note];
+        return new(report.Equal, string.Join(' ', sentences.OfType<string>()).TrimEnd(), [.. done, .. rows, .. Skipped(report.Unheard)]);
     }
 
     private static string Interrupted(string donor, string node) =>

@@ -6,6 +6,7 @@ using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Checks.Tables;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Api;
 
@@ -16,10 +17,19 @@ internal static class ConvergenceEndpoints
     {
         v1.MapGet(
             "/checksum",
-            async (Checksum checksum, ContinuousCheck check, OtherNodes others, NodeObserver self, bool? whole, CancellationToken cancel) =>
+            async (
+                Checksum checksum,
+                ContinuousCheck check,
+                OtherNodes others,
+                NodeObserver self,
+                IMembership ring,
+                bool? whole,
+                CancellationToken cancel
+            ) =>
             {
                 var report = await checksum.CompareAsync(whole ?? false, cancel);
                 check.Record(report);
+                report = report with { NotCompared = NotAsked(report, ring.Current) };
                 var nodes = (await others.AskAsync(cancel)).Values.Append(await self.ReportAsync(withPosition: false, cancel));
                 return WithCorrupt(report, [.. nodes.SelectMany(n => n.Problems).Where(p => p.Problem == ProblemKind.CorruptData.Name)]);
             }
@@ -126,6 +136,16 @@ internal static class ConvergenceEndpoints
         order is { Copy: true, DryRun: false } && !agent.Report.Writable
             ? Results.Problem($"{settings.Name} takes no writes now. Run this command again when it serves.", statusCode: 409)
             : await JudgedAsync(() => held.SettleAsync(order.Copy, order.Table, order.Keys ?? [], order.DryRun, cancel));
+
+    /// <summary>It follows from the report, because a member can fail or return during the comparison.</summary>
+    private static string[] NotAsked(ChecksumReport report, View view) =>
+        [
+            .. view
+                .Members.Where(member => member.Liveness != Liveness.Left)
+                .Select(member => member.Name)
+                .Except(report.Tables.SelectMany(table => table.Digests.Keys).Concat(report.Unheard))
+                .Order(StringComparer.Ordinal),
+        ];
 
     /// <summary>A node with corrupt data is not compared, or fails during the comparison. Either way its rows are not equal.</summary>
     private static ChecksumReport WithCorrupt(ChecksumReport report, RingProblem[] corrupt) =>
