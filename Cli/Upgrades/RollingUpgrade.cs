@@ -12,7 +12,7 @@ internal sealed class RollingUpgrade(UpgradeMembers members, INodeInstaller inst
     /// <summary>A ring that is not healthy at the start gets this long, because a busy node can miss a single check.</summary>
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>After a dry run: what the operator must do for this upgrade.</summary>
+    /// <summary>What the operator must do for this upgrade. Empty after a rollback.</summary>
     public IReadOnlyList<string> Notes { get; private set; } = [];
 
     private string Again => members.Commands.Verb("upgrade");
@@ -39,18 +39,22 @@ internal sealed class RollingUpgrade(UpgradeMembers members, INodeInstaller inst
                 return new(true, $"All nodes already run {release.Version}.", []);
         }
         var steps = StepsOf(journal, release, nodes);
+        // An interrupted upgrade can have changed the version of every node.
+        UpgradeReport[] before =
+        [
+            .. nodes.Select(node => node with { Version = journal.Before.GetValueOrDefault(node.Name, node.Version) }),
+        ];
+        Notes = release is null ? [] : await UpgradeNotes.OfAsync(release, before, cancel);
         if (dryRun)
-        {
-            Notes = release is null ? [] : await UpgradeNotes.OfAsync(release, nodes, cancel);
             return new(false, "All checks have passed. Nothing was changed.", steps);
-        }
         await using var lease = await UpgradeLease.TakeAsync(members, journal, cancel);
         try
         {
             var failure = release is null ? journal.Failure : await GoForwardAsync(lease, release);
-            return failure is null
-                ? new(true, $"All nodes run {release!.Version}.", steps)
-                : new(false, $"{failure}\n{await GoBackAsync(lease, failure)}", steps);
+            if (failure is null)
+                return new(true, $"All nodes run {release!.Version}.", steps);
+            Notes = [];
+            return new(false, $"{failure}\n{await GoBackAsync(lease, failure)}", steps);
         }
         catch (OperationCanceledException e) when (lease.Held.IsCancellationRequested)
         {

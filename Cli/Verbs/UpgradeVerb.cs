@@ -95,8 +95,7 @@ internal static class UpgradeVerb
             json["nodes"] = DaemonJson.Write(versions.Select(node => new { node.Name, node.Version }));
             if (tokens is not null)
                 json["unconfirmedTokens"] = tokens;
-            if (request.DryRun)
-                json["notes"] = DaemonJson.Write(notes);
+            json["notes"] = DaemonJson.Write(notes);
             Terminal.WriteJson(output, json);
         }
         else

@@ -160,6 +160,24 @@ public sealed class NodeDrainTests : IAsyncLifetime
         Assert.Null(lease.Journal.Node);
     }
 
+    [Fact]
+    public async Task An_upgrade_that_is_no_dry_run_says_what_the_operator_must_do()
+    {
+        const string Changelog = "### From 0.1.0 or earlier\n\n**You must:**\n\n- Check your rule.\n";
+        await File.WriteAllTextAsync(_folder.At("CHANGELOG.md"), Changelog, Cancel);
+        // It was interrupted when its only node had the new version.
+        _journal = new()
+        {
+            Version = "0.1.1",
+            Before = new Dictionary<string, string> { ["n1"] = "0.1.0" },
+        };
+        var members = await MembersAsync();
+        var installer = new MachineInstaller(members, null);
+        var upgrade = new RollingUpgrade(members, installer, new(installer, null, SilentProgress.Instance), SilentProgress.Instance);
+        Assert.True((await upgrade.RunAsync(new("0.1.1", Programs: _folder.Path), dryRun: false, Cancel)).Done);
+        Assert.Equal(["Check your rule."], upgrade.Notes);
+    }
+
     private static string Json<T>(T answer) => DaemonJson.Write(answer).ToJsonString();
 
     private async Task<OperatorAnswer> RestartAsync() =>
