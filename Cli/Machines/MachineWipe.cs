@@ -39,6 +39,9 @@ internal static class MachineWipe
         && Directory.Exists(DatabaseFolder)
         && Directory.EnumerateDirectories(DatabaseFolder, "data*").Any(folder => Directory.EnumerateFileSystemEntries(folder).Any());
 
+    /// <summary>Whether its binary logs may have rows that all nodes have lost. The loss can be noticed while the node leaves.</summary>
+    public static bool MayHaveLostRows => File.Exists(Path.Combine(Installation.StateFolder, RowLoss.File));
+
     /// <summary>The files and folders that exist and would be deleted. The state says that the node has left, so it comes after the data.
     /// </summary>
     public static string[] Places()

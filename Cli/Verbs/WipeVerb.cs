@@ -3,6 +3,7 @@ using Connect.Cli.Machines;
 using Connect.Cli.Output;
 using Connect.Cli.Targets;
 using Connect.Node;
+using Connect.Node.Ring;
 using Connect.Node.Settings;
 
 namespace Connect.Cli.Verbs;
@@ -34,6 +35,11 @@ internal static class WipeVerb
                     throw new UsageException($"Nothing was deleted: {home} is not a folder of connect run.");
                 if (!Installation.IsForeground)
                     Preconditions.RequireSystem();
+                if (MachineWipe.MayHaveLostRows && !parse.GetValue(force))
+                    throw new SettingsException(
+                        "Nothing was deleted. Rows were lost, and this node's binary logs may have their only copy. Recover them as "
+                            + $"{Installation.PathOf(ProblemKind.RowsLost.Runbook)} says. To give them up, add --force."
+                    );
                 if (MachineWipe.MayHaveOnlyCopy && !parse.GetValue(force))
                     throw new SettingsException(
                         "Nothing was deleted. This node has not left its ring, so it may have the only copy of posts. Run connect leave "

@@ -20,6 +20,7 @@ public sealed class OperatorCommands(
     RingCommands commands,
     OwnServerWatch own,
     OtherNodes otherNodes,
+    LostRows lost,
     DnsKeeper dns
 )
 {
@@ -123,6 +124,12 @@ public sealed class OperatorCommands(
             "leave: the other members close the ring",
             "stop its replication; its database server keeps its data",
         ];
+        // A request that was accepted earlier goes on by itself, and its command must be able to finish.
+        if (lost.Current is not null && !requests.Current.Leave)
+            return Refuse(
+                $"Rows were lost, and the binary logs of {settings.Name} may have their only copy. Nothing was changed. "
+                    + $"Recover them as {commands.Verb("status")} says. Then accept the result: {commands.Verb("recover --accept")}"
+            );
         var others = membership.Current.Members.Count(m => m.Name != settings.Name && m.Liveness is Liveness.Alive or Liveness.Suspect);
         if (others == 0)
             return Refuse(
