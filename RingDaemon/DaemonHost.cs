@@ -272,6 +272,7 @@ public static class DaemonHost
             .AddSingleton<NodeObserver>()
             .AddSingleton<RingObserver>()
             .AddSingleton<OperatorCommands>()
+            .AddSingleton<ExposedSettings>()
             .AddSingleton<LockOut>();
 
         services.AddSingleton(_ => ClientForMembers(trust, MaxCallsToOne, ConnectWithin));

@@ -151,6 +151,7 @@ public abstract class KeyRotationStories(TestRing ring)
         var thief = await ring.Local.JoinAsync(new(), SilentProgress.Instance, Cancel);
         var (description, keys) = (ring.Local.Description, ClusterKeys.Load(ring.Local.Folder.KeyFile));
         var passwords = DatabaseAccounts.Load(ring.Local.Folder.Node("n1").AccountsFile);
+        var permission = await ring.AskDaemonAsync<OperatorCode>(HttpMethod.Post, thief, "/v1/settings/code", new { });
 
         // The second run is as after an interruption: the node is not a member any more.
         for (var run = 0; run < 2; run++)
@@ -159,6 +160,12 @@ public abstract class KeyRotationStories(TestRing ring)
             Assert.True(code == ExitCodes.Done, error);
         }
         await ring.RingOfAsync("n1", "n2", "n3");
+        foreach (var node in ring.Names)
+        {
+            var file = new RingSettingsFile(NodeSettings.Load(ring.Local.Folder.Node(node).SettingsFile));
+            var stored = file.TryRead(ClusterKeys.Load(ring.Local.Folder.KeyFile))!;
+            Assert.False(OperatorCode.IsValid(stored, permission.Code, DateTimeOffset.UtcNow), $"{node} accepts the code of {thief}");
+        }
 
         var place = ring.Local.Folder.Node(thief);
         Directory.Move(place.Path + ".left", place.Path);

@@ -9,13 +9,14 @@ using Microsoft.AspNetCore.Http.HttpResults;
 namespace Connect.RingDaemon.Api;
 
 /// <summary>Locks out a node that somebody else may control. It replaces everything that the node knows and others accept: the cluster's
-/// key, the keys for cookies, and the passwords of the database accounts. It also ends the secret of peers. Each run does all of it, so
-/// it can be repeated after an interruption, on any member.</summary>
+/// key, the keys for cookies, the passwords of the database accounts, and the ring's own <see cref="ExposedSettings"/>. It also ends the
+/// secret of peers. Each run does all of it, so it can be repeated after an interruption, on any member.</summary>
 public sealed class LockOut(
     NodeSettings settings,
     KeyRotation keys,
     PasswordRotation passwords,
     StandingInvitation standing,
+    ExposedSettings exposed,
     OperatorCommands operatorCommands,
     IMembership membership,
     RingCommands commands,
@@ -31,17 +32,18 @@ public sealed class LockOut(
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>What must be done by hand afterwards.</summary>
-    private static readonly string[] Remaining =
-    [
-        "It had a copy of all data, also email addresses and hashes of passwords. Tell your users to change their passwords.",
-        "Replace secrets from its settings: passwords for email, client secrets of providers, and keys of certificates and the bucket.",
-        "Create new secrets for webhooks, and revoke API tokens that were used through it.",
-        "Database accounts and events that it created were replicated, and still work. On each node, drop those that you do not know: "
-            + "SELECT User, Host FROM mysql.user; SELECT EVENT_SCHEMA, EVENT_NAME FROM information_schema.EVENTS",
-        "Install the machine again before it joins, and give it another address: its certificate stays valid for the old one.",
-        "If it was set up by init or join, its root could read the key of the certificate authority. Replace the authority "
-            + "(docs/start/several-machines.md, TLS).",
-    ];
+    private string[] Remaining =>
+        [
+            .. exposed.Advice,
+            "It had a copy of all data, also email addresses and hashes of passwords. Tell your users to change their passwords.",
+            "Replace the secrets in its own files, like node.json and backup.env, and the key of a certificate that you gave it.",
+            "Create new secrets for webhooks, and revoke API tokens that were used through it.",
+            "Database accounts and events that it created were replicated, and still work. On each node, drop those that you do not know: "
+                + "SELECT User, Host FROM mysql.user; SELECT EVENT_SCHEMA, EVENT_NAME FROM information_schema.EVENTS",
+            "Install the machine again before it joins, and give it another address: its certificate stays valid for the old one.",
+            "If it was set up by init or join, its root could read the key of the certificate authority. Replace the authority "
+                + "(docs/start/several-machines.md, TLS).",
+        ];
 
     /// <summary>The step that is running; null if there is none.</summary>
     public string? Doing { get; private set; }
@@ -63,6 +65,7 @@ public sealed class LockOut(
             "replace the keys for cookies: all users must sign in again",
             $"remove {name} from the ring",
             "replace the passwords of the database accounts, and end sessions that were opened with the old ones",
+            "replace the key for reply addresses and the board's automatic certificate, if the ring has them",
         ];
         if (dryRun)
             return Results.Ok(
@@ -87,7 +90,7 @@ public sealed class LockOut(
                     + $"Stop {name} or disconnect it from the network, then run this command again."
             );
         audit.Add($"lock out {name}", $"{Requester.Reason}; it does not answer", "started");
-        string[] remaining = standing.End() ? [NewSecret, .. Remaining] : Remaining;
+        var hadSecret = standing.End();
         Doing = "Replacing the cluster's key and the keys for cookies";
         var isMember = membership.Current.Find(name) is { Liveness: not Liveness.Left };
         IReadOnlyList<string> leftOut = isMember ? [name, .. without] : without;
@@ -102,6 +105,9 @@ public sealed class LockOut(
         Doing = "Replacing the passwords of the database accounts";
         if (Failure(await passwords.RotateAsync(dryRun: false, cancel, alwaysNew: true)) is { } passwordFault)
             return Stopped(name, without, passwordFault);
+        // Last, so that repeated attempts do not use up the certificates that an authority issues in a week.
+        Doing = "Replacing the keys in the settings of the ring";
+        await exposed.ReplaceAsync(cancel);
         audit.Add($"lock out {name}", "all members have a new cluster key and new passwords", "done");
         return Results.Ok(
             new OperatorAnswer(
@@ -112,7 +118,7 @@ public sealed class LockOut(
                 steps
             )
             {
-                Remaining = remaining,
+                Remaining = hadSecret ? [NewSecret, .. Remaining] : Remaining,
             }
         );
     }
