@@ -16,7 +16,7 @@ public sealed class HookSettings
     /// <summary>The time-out for a receiver's answer, in seconds. 10.</summary>
     public double TimeoutSeconds { get; set; } = 10;
 
-    /// <summary>A webhook is switched off after this many failures in a row. 50.</summary>
+    /// <summary>Has no effect. Files of earlier releases can have it.</summary>
     public int MaxFailures { get; set; } = 50;
 
     /// <summary>Describes invalid values, for an operator.</summary>
@@ -26,7 +26,5 @@ public sealed class HookSettings
             yield return "hooks:retrySeconds must be 0.05 to 3600";
         if (TimeoutSeconds is not (>= 0.1 and <= 60))
             yield return "hooks:timeoutSeconds must be 0.1 to 60";
-        if (MaxFailures is < 3 or > 1000)
-            yield return "hooks:maxFailures must be 3 to 1000";
     }
 }

@@ -9,6 +9,9 @@ using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Integrations.Webhooks;
 
+/// <summary>Events wait for a webhook whose last delivery has failed. <c>status</c> shows the name of this type.</summary>
+public sealed class WebhookFailedException : Exception;
+
 /// <summary>
 /// Sends events to all webhooks, on the one node that does so (<see cref="SenderSelection"/>). Webhooks are served in parallel; each
 /// receives its events in order, the oldest first. Results are recorded after sending, so an event can be sent twice with the same id, but
@@ -21,7 +24,6 @@ public sealed class WebhookDispatcher(
     ReadAccess access,
     FeatureEvents events,
     WebhookReader hooks,
-    WebhookEditor editor,
     WebhookSender deliveries,
     SenderSelection sender,
     NodeSettings settings,
@@ -41,9 +43,11 @@ public sealed class WebhookDispatcher(
     /// <summary>The time of <see cref="Versions"/> before the last round; null if that has left events.</summary>
     private long? _idleSince;
 
-    public IEnumerable<Job> Jobs => [Job.Every("webhooks", Pace, LookAsync) with { WaitForWork = ChangedAsync, PartFault = FirstDefect }];
+    public IEnumerable<Job> Jobs => [Job.Every("webhooks", Pace, LookAsync) with { WaitForWork = ChangedAsync, PartFault = FirstFault }];
 
-    private Exception? FirstDefect() => _queues.Values.FirstOrDefault(queue => queue.Defect is not null)?.Defect;
+    private Exception? FirstFault() =>
+        _queues.Values.FirstOrDefault(queue => queue.Defect is not null)?.Defect
+        ?? (_queues.Values.Any(queue => queue is { Failures: > 0, Waiting.Count: > 0 }) ? new WebhookFailedException() : null);
 
     private Task ChangedAsync(CancellationToken cancel) =>
         _idleSince is { } since ? feed.WaitAsync(since, events.Tables, MaxWait, cancel) : Task.CompletedTask;
@@ -150,17 +154,7 @@ public sealed class WebhookDispatcher(
             );
             break;
         }
-        if (results.Count == 0)
-            return;
-        await deliveries.RecordAsync(queue.Webhook, results);
-        if (queue.Failures < settings.Hooks.MaxFailures)
-            return;
-        await editor.DisableAsync(queue.Webhook);
-        log.LogWarning(
-            "Webhook {Webhook} at {Host} failed {Failures} times in a row and was disabled.",
-            queue.Webhook.Id,
-            queue.Webhook.Host,
-            queue.Failures
-        );
+        if (results.Count > 0)
+            await deliveries.RecordAsync(queue.Webhook, results);
     }
 }

@@ -18,5 +18,6 @@ internal static class MemberServices
         services.AddSingleton<MemberAddresses>().AddSingleton<AddressReads>().AddSingleton<PersonNotes>().AddSingleton<PersonWarnings>();
         services.AddSingleton<IMemberActions, StandingActions>();
         services.AddSingleton<Contributions>().AddSingleton<BoardGrowth>().AddSingleton<ChannelFiles>().AddSingleton<OpenWork>();
+        services.AddSingleton<IOpenWork, FailingWebhooks>();
     }
 }
