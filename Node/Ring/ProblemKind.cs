@@ -30,6 +30,7 @@ public sealed class ProblemKind
         OtherRing = Add("holds the data of another ring", "other-ring"),
         OtherBoard = Add("a peer has another board", "other-ring"),
         CorruptData = Add("its data is corrupt", "corrupt-data"),
+        SetAsideData = Add("keeps data that was set aside", "set-aside"),
         NotInRing = Add("is not in the ring yet", "not-in-ring"),
         CannotWrite = Add(RingProblem.CannotWrite, "cannot-write"),
         TooFarBehind = Add(HeartbeatReport.LagProblem, "too-far-behind"),

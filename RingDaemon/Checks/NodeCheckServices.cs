@@ -57,6 +57,7 @@ internal static class NodeCheckServices
                 Audit = p.GetRequiredService<IAudit>(),
             })
             .AddSingleton<INodeCheck>(_ => new DiskCheck(settings, settings.Clock))
+            .AddSingleton<INodeCheck>(_ => new SetAsideCheck(settings, settings.Clock))
             .AddSingleton<INodeCheck, OtherZoneCheck>()
             .AddSingleton<INodeCheck, OtherBoardCheck>()
             .AddSingleton<INodeCheck, BoardJobsCheck>()

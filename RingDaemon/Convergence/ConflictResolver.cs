@@ -26,6 +26,9 @@ public sealed class ConflictResolver(
     /// <summary>The maximum number of rows in one request.</summary>
     public const int MaxRows = ChecksumReport.MaxDifferences;
 
+    /// <summary>The folder with the old versions of replaced rows, in the state folder.</summary>
+    public const string Folder = "replaced";
+
     private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(30);
 
     /// <param name="trusted">The member with the correct rows.</param>
@@ -111,7 +114,7 @@ public sealed class ConflictResolver(
             return new(settings.Name, [], [.. rows.Select(r => $"{table} {r.Key}: {trusted} did not send this row")], null);
         var file = Path.Combine(
             settings.Resolve(settings.StateFolder),
-            "replaced",
+            Folder,
             $"{settings.Clock.GetUtcNow():yyyyMMdd'T'HHmmss'.'fff'Z'}-{table}.jsonl"
         );
         var replaced = await own.ReplaceAsync(
