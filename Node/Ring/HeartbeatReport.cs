@@ -25,6 +25,10 @@ public sealed record HeartbeatReport(HeartbeatFault? CannotRead, HeartbeatFault?
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<FailingJob>? FailingJobs { get; init; }
 
+    /// <summary>The board has members, and nobody would hear of a problem.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksAlertReceiver { get; init; }
+
     /// <summary>Null while the board serves everybody, and from an earlier release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OverloadReport? Overload { get; init; }

@@ -115,6 +115,7 @@ public sealed class ProblemKind
         SkipsRow = Add("skips row …", "skipped-rows"),
         SkipsMoreRows = Add("skips … more rows", "skipped-rows"),
         JobFails = Add("its job … keeps failing", "jobs"),
+        NoAlertReceiver = Add("alerts reach nobody", "no-alerts"),
         TurnsGuestsAway = Add("turns guests away", "overload"),
         Overloaded = Add("is overloaded", "overload"),
         PoolLacksWorkers = Add("the pool of … nodes cannot reach its size", "pools"),

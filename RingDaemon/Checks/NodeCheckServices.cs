@@ -61,6 +61,7 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck, OtherZoneCheck>()
             .AddSingleton<INodeCheck, OtherBoardCheck>()
             .AddSingleton<INodeCheck, BoardJobsCheck>()
+            .AddSingleton<INodeCheck, AlertReceiverCheck>()
             .AddSingleton<INodeCheck, OverloadCheck>()
             .AddSingleton<INodeCheck, HeldGrantsCheck>()
             .AddSingleton<INodeCheck>(_ => new SettingsCheck(settings))

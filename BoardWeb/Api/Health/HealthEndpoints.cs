@@ -5,6 +5,8 @@ using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Integrations.Alerts;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Web;
 using Connect.BoardWeb.Web.Overload;
@@ -82,6 +84,7 @@ public static class HealthEndpoints
         services.AddSingleton<DatabaseProbe>().AddHostedService(p => p.GetRequiredService<DatabaseProbe>());
         services.AddSingleton<DaemonProbe>().AddHostedService(p => p.GetRequiredService<DaemonProbe>());
         services.AddSingleton<Heartbeats>().AddHostedService(p => p.GetRequiredService<Heartbeats>());
+        services.AddJobs<RelayWatch>().AddSingleton<ReceiverState>().AddJobs<ReceiverWatch>();
         services.AddSingleton(_ => new PauseWatch(TimeProvider.System)).AddHostedService(p => p.GetRequiredService<PauseWatch>());
         services.AddSingleton<IWriteState, WriteGate>().AddSingleton<MetricsGuard>();
         services.AddSingleton<Readiness>().AddHostedService<LiveStreamCloser>();

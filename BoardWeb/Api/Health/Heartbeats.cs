@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Heartbeats;
 using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Integrations.Alerts;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Publishing;
@@ -27,6 +28,7 @@ public sealed class Heartbeats(
     IRingDaemonClient daemon,
     BoardMetrics metrics,
     JobFailures jobs,
+    ReceiverState receivers,
     OverloadMeter overload,
     WaitingGrants grants,
     Uuid7 ids,
@@ -79,6 +81,7 @@ public sealed class Heartbeats(
             {
                 CannotWrite = Report.CannotWrite ?? stuck,
                 FailingJobs = jobs.Lasting,
+                LacksAlertReceiver = receivers.IsMissing,
                 Overload = overload.Report,
                 HeldGrants = grants.Count,
             };
