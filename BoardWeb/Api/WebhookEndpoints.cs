@@ -29,7 +29,7 @@ public sealed record WebhookBody(
     IReadOnlyList<string?>? Tags = null
 );
 
-/// <param name="State"><c>on</c>, <c>off</c>, or <c>failing</c>: disabled by an earlier release after too many failures.</param>
+/// <param name="State"><c>on</c>, <c>off</c>, or <c>failing</c>: disabled by the board after too many failures.</param>
 public sealed record WebhookItem(
     Guid Id,
     string Url,

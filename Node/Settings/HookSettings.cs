@@ -16,8 +16,8 @@ public sealed class HookSettings
     /// <summary>The time-out for a receiver's answer, in seconds. 10.</summary>
     public double TimeoutSeconds { get; set; } = 10;
 
-    /// <summary>Has no effect. Files of earlier releases can have it.</summary>
-    public int MaxFailures { get; set; } = 50;
+    /// <summary>A webhook is switched off after this many failures in a row. 0, which means never.</summary>
+    public int MaxFailures { get; set; }
 
     /// <summary>Describes invalid values, for an operator.</summary>
     public IEnumerable<string> Faults()
@@ -26,5 +26,7 @@ public sealed class HookSettings
             yield return "hooks:retrySeconds must be 0.05 to 3600";
         if (TimeoutSeconds is not (>= 0.1 and <= 60))
             yield return "hooks:timeoutSeconds must be 0.1 to 60";
+        if (MaxFailures is not (0 or (>= 3 and <= 1000)))
+            yield return "hooks:maxFailures must be 3 to 1000, or 0 for never";
     }
 }

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Connect.BoardWeb.Tests.Integrations.Callbacks;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Tests.Integrations.Webhooks;
 
@@ -30,6 +31,7 @@ public sealed class WebhookStages : IAsyncDisposable
             hooks.AllowLoopback = true;
             hooks.RetrySeconds = 0.1;
             hooks.TimeoutSeconds = 60;
+            hooks.MaxFailures = new HookSettings().MaxFailures;
         }
         return stage;
     }

@@ -241,7 +241,6 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
         const string Failed = "The last delivery to the webhook at 127.0.0.1 failed";
         await using var receiver = await WebhookReceiver.StartAsync();
         var stage = await stages.BeginAsync();
-        stage.A.Settings.Hooks.MaxFailures = 3;
         using var admin = stage.Admin();
         using var browser = await AdministratorAsync(stage);
         var job = stage.A.App.Services.GetServices<IJobSource>().SelectMany(source => source.Jobs).Single(one => one.Name == "webhooks");
@@ -250,7 +249,8 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
         receiver.Answer = (context, _) => Results.StatusCode(502).ExecuteAsync(context);
         await stage.TopicAsync("In the evening");
         await stage.TopicAsync("At night");
-        await stage.RunJobUntilAsync("webhooks", async () => (await DeliveriesAsync(admin, hook)).Count > 3, "it goes on after 3 failures");
+        await stage.RunJobUntilAsync("webhooks", async () => (await DeliveriesAsync(admin, hook)).Count > 3, "it goes on after failures");
+        Assert.Equal(0, stage.A.Settings.Hooks.MaxFailures); // no number of them disables it
         await stage.TopicAsync("In the morning");
         Assert.Equal("on", await StateAsync(admin, hook));
         await Wait.UntilAsync(() => Task.FromResult(job.PartFault() is WebhookFailedException), "the job reports the failure");
@@ -269,28 +269,21 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task A_webhook_that_an_earlier_release_has_disabled_skips_events_until_it_is_enabled()
+    public async Task A_webhook_is_disabled_after_repeated_failures_and_skips_events_until_it_is_enabled()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
         var stage = await stages.BeginAsync();
+        stage.A.Settings.Hooks.MaxFailures = 3;
         stage.A.Settings.Hooks.TimeoutSeconds = 0.3;
         using var admin = stage.Admin();
         var (hook, _) = await MakeAsync(admin, receiver.Url, ["post.created"]);
         receiver.Answer = (context, _) =>
             Task.Delay(TimeSpan.FromSeconds(20), context.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
         await stage.TopicAsync("Lost");
-        await stage.RunJobUntilAsync("webhooks", async () => (await DeliveriesAsync(admin, hook)).Count > 0, "an attempt has failed");
-        var on = (await stage.A.Service<WebhookReader>().FindAsync(hook, default))!;
-        await stage
-            .A.Service<WriteBatcher>()
-            .WriteAsync(
-                new(next =>
-                    [new NewWebhook(next(), hook, on.Author, on.Url, "post.created", on.Secret, "", 0, WebhookState.Failing, on.Since)]
-                )
-            );
-        await stage.A.RunJobAsync("webhooks");
-        Assert.Equal("failing", await StateAsync(admin, hook));
-        Assert.All(await DeliveriesAsync(admin, hook), d =>
+        await stage.RunJobUntilAsync("webhooks", async () => await StateAsync(admin, hook) == "failing", "it is switched off");
+        var failed = await DeliveriesAsync(admin, hook);
+        Assert.Equal(3, failed.Count);
+        Assert.All(failed, d =>
             Assert.Equal(
                 (0, "The receiver did not answer within 0.3 s."),
                 (d.GetProperty("status").GetInt32(), d.GetProperty("note").GetString())

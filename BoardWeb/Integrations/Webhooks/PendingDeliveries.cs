@@ -151,7 +151,7 @@ public sealed class PendingDeliveries
                 SELECT outcome
                 FROM hook_delivery
                 WHERE hook_id = @hook AND id > @since AND id <= @last AND event NOT IN ({NotQueued}) AND {WebhookOutcome.WasTried}
-                ORDER BY id DESC LIMIT {AtOnce}
+                ORDER BY id DESC LIMIT {Math.Max(AtOnce, settings.MaxFailures)}
                 """,
                 of
             )

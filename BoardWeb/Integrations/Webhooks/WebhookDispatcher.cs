@@ -24,6 +24,7 @@ public sealed class WebhookDispatcher(
     ReadAccess access,
     FeatureEvents events,
     WebhookReader hooks,
+    WebhookEditor editor,
     WebhookSender deliveries,
     SenderSelection sender,
     NodeSettings settings,
@@ -154,7 +155,17 @@ public sealed class WebhookDispatcher(
             );
             break;
         }
-        if (results.Count > 0)
-            await deliveries.RecordAsync(queue.Webhook, results);
+        if (results.Count == 0)
+            return;
+        await deliveries.RecordAsync(queue.Webhook, results);
+        if (settings.Hooks.MaxFailures == 0 || queue.Failures < settings.Hooks.MaxFailures)
+            return;
+        await editor.DisableAsync(queue.Webhook);
+        log.LogWarning(
+            "Webhook {Webhook} at {Host} failed {Failures} times in a row and was disabled.",
+            queue.Webhook.Id,
+            queue.Webhook.Host,
+            queue.Failures
+        );
     }
 }

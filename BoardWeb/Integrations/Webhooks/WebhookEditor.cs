@@ -87,6 +87,9 @@ public sealed class WebhookEditor(
     public Task<WriteResult> DeleteAsync(Webhook hook, ClaimsPrincipal by) =>
         WriteAsync(hook with { State = WebhookState.Deleted }, Identity.ActorOf(by, null), false);
 
+    /// <summary>Disables a webhook that failed too often.</summary>
+    internal Task<WriteResult> DisableAsync(Webhook hook) => WriteAsync(hook with { State = WebhookState.Failing }, hook.Author, false);
+
     private async Task<(Webhook Wanted, Refusal? Invalid)> ApplyAsync(WebhookRequest request, Webhook hook, CancellationToken cancel)
     {
         const int MaxUrlWithOptions = WebhookRules.MaxUrl - WebhookOptions.FragmentLength;

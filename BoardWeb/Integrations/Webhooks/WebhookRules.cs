@@ -53,7 +53,7 @@ public static class WebhookFormat
 /// <summary>The states of a webhook.</summary>
 public static class WebhookState
 {
-    /// <summary>Enabled; disabled by an administrator; disabled by an earlier release after too many failures; deleted.</summary>
+    /// <summary>Enabled; disabled by an administrator; disabled by the board after too many failures; deleted.</summary>
     public const string On = "on",
         Off = "off",
         Failing = "failing",
