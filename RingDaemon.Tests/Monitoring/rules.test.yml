@@ -64,6 +64,8 @@ tests:
     input_series:
       - series: 'connect_ring_warning{ring="a", node="n1", on="n1", problem="disk is almost full", runbook="disk-full"}'
         values: 1x19 stale
+      - series: 'connect_ring_warning{ring="a", node="n1", on="n1", problem="alerts reach nobody", runbook="no-alerts"}'
+        values: 1x21
     alert_rule_test:
       - { alertname: ConnectWarning, eval_time: 14m }
       - alertname: ConnectWarning

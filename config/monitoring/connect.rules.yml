@@ -26,8 +26,9 @@ groups:
           runbook_url: docs/runbook/{{ $labels.runbook }}.md
 
       # Having no backup is a state of the set-up, so its alert would never end. A backup that fails has one.
+      # That the board's own alerts reach nobody does not matter while Prometheus watches it.
       - alert: ConnectWarning
-        expr: max by (ring, on, problem, runbook) (max_over_time(connect_ring_warning{runbook!="no-backup"}[1m]))
+        expr: max by (ring, on, problem, runbook) (max_over_time(connect_ring_warning{runbook!="no-backup", runbook!="no-alerts"}[1m]))
         for: 15m
         labels:
           severity: info
