@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Publishing.Files.Stores;
+using Connect.Node.Files;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -35,7 +36,11 @@ public sealed class AnnouncementFiles(BoardDatabase database, ChangeFeed feed, F
     {
         List<LetterFile> read = [];
         foreach (var file in attached)
-            read.Add(new(file.Name, file.Type, await stores.BytesAsync(file.Whole, cancel)));
+        {
+            var bytes = await stores.BytesAsync(file.Whole, cancel);
+            var routes = Mp4Routes.Of(file.Type, bytes.Length, (at, length) => Task.FromResult(bytes.AsSpan((int)at, length).ToArray()));
+            read.Add(new(file.Name, file.Type, routes is null ? bytes : (await routes.WithoutAsync(bytes, 0)).ToArray()));
+        }
         return read;
     }
 }

@@ -84,13 +84,13 @@ public sealed class FileServing(ContentStores stores, VisibleFiles visible, File
             (response.StatusCode, response.GetTypedHeaders().ContentRange) = (206, new(from, until - 1, content.Size));
         (response.ContentType, response.ContentLength) = (type, until - from);
         if (!HttpMethods.IsHead(context.Request.Method))
-            await CopyAsync(context, content, from, until, response.Body.WriteAsync);
+            await CopyAsync(context, content, type, from, until, response.Body.WriteAsync);
         return Results.Empty;
     }
 
-    /// <summary>Passes a content to a function that writes the response. A failure after its start ends the connection.</summary>
+    /// <summary>Passes a content, which is no video, to a function that writes the response. A later failure ends the connection.</summary>
     public Task CopyAsync(HttpContext context, Content content, Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write) =>
-        CopyAsync(context, content, 0, content.Size, write);
+        CopyAsync(context, content, FileKind.Other.Type, 0, content.Size, write);
 
     /// <summary>Queries count like pages. Otherwise fast downloads of one client could use all connections to the database.</summary>
     public async Task<TResult> InTurnAsync<TResult>(HttpContext context, Func<Task<TResult>> query)
@@ -148,6 +148,7 @@ public sealed class FileServing(ContentStores stores, VisibleFiles visible, File
     private async Task CopyAsync(
         HttpContext context,
         Content content,
+        string type,
         long from,
         long until,
         Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write
@@ -158,12 +159,12 @@ public sealed class FileServing(ContentStores stores, VisibleFiles visible, File
         QueryTurn turn = () => shares.EnterAsync(SharedResource.Pages, context);
         try
         {
-            var blocks =
-                cache.IsOn && content.Size <= MaxCachedBytes
-                    ? ThroughCacheAsync(content, from, until, turn, late.Token)
-                    : stores.ReadAsync(content.Id, from, until, turn, late.Token);
-            await foreach (var bytes in blocks)
-                await write(bytes, late.Token);
+            var (routes, at) = (Mp4Routes.Of(type, content.Size, BytesAsync), from);
+            await foreach (var bytes in BlocksAsync(from, until))
+            {
+                await write(routes is null ? bytes : await routes.WithoutAsync(bytes, at), late.Token);
+                at += bytes.Length;
+            }
         }
         catch (Exception e)
             when (e is OperationCanceledException or DatabaseUnavailableException or BucketException or TooManyRequestsException
@@ -172,6 +173,13 @@ public sealed class FileServing(ContentStores stores, VisibleFiles visible, File
         {
             context.Abort(); // abort, so that an incomplete file is not taken for a complete one
         }
+
+        IAsyncEnumerable<ReadOnlyMemory<byte>> BlocksAsync(long start, long end) =>
+            cache.IsOn && content.Size <= MaxCachedBytes
+                ? ThroughCacheAsync(content, start, end, turn, late.Token)
+                : stores.ReadAsync(content.Id, start, end, turn, late.Token);
+
+        Task<byte[]> BytesAsync(long start, int length) => ContentStores.JoinAsync(BlocksAsync(start, start + length), length);
     }
 
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> ThroughCacheAsync(

@@ -106,10 +106,14 @@ public sealed class ContentStores(
         await BytesAsync(content.Id, 0, (int)content.Size, null, cancel);
 
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
-    public async Task<byte[]> BytesAsync(Guid content, long from, int length, QueryTurn? turn, CancellationToken cancel)
+    public Task<byte[]> BytesAsync(Guid content, long from, int length, QueryTurn? turn, CancellationToken cancel) =>
+        JoinAsync(ReadAsync(content, from, from + length, turn, cancel), length);
+
+    /// <param name="length">The number of bytes in all blocks.</param>
+    public static async Task<byte[]> JoinAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> blocks, int length)
     {
         var (bytes, at) = (new byte[length], 0);
-        await foreach (var block in ReadAsync(content, from, from + length, turn, cancel))
+        await foreach (var block in blocks)
         {
             block.CopyTo(bytes.AsMemory(at));
             at += block.Length;
