@@ -467,7 +467,7 @@ public sealed class Posting(
         if (asCoauthor && !user.May(Right.EditText, post))
             body = await coauthors.WithoutNewReadersAsync(body, user, post, cancel);
         // Browsers send other line endings than they were given.
-        if (body.ReplaceLineEndings() == post.Body.ReplaceLineEndings())
+        if (new[] { post.Body, post.Source }.Any(same => same.ReplaceLineEndings() == body.ReplaceLineEndings()))
             return new Posted(post.Id, post.Topic, post.Version, await writes.WriteAsync(Write.Nothing));
         if (edit.Version is { } read && read != post.Version)
             return Refusal.Conflict(T["PostChanged"]);

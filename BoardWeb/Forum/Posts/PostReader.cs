@@ -423,18 +423,18 @@ public sealed class PostReader(
         var details = _parts
             .SelectMany((part, i) => PostsWith(i) is [_, ..] some ? part.Read(connection, some) : [])
             .ToLookup(d => d.Post, d => d.Detail);
-        var texts = rows.ConvertAll(row => new QuoteHeadings.Quoting(
+        var texts = rows.ConvertAll(row => new StoredText(
+            StateOf(row.Id).Edit?.Id ?? row.Id,
             row.Id,
             row.Topic,
             StateOf(row.Id).TextOf(row.Body),
             row.Replied?.Name
         ));
-        var people = Mentions.Of(connection, [.. texts.Where(text => Mentions.MayBeIn(text.Body)).Select(text => IdOfText(text.Id))]);
-        var headings = QuoteHeadings.Of(connection, texts);
+        var names = NamesInText.Of(connection, texts);
         var posts = ErasedReasons.Hide(
             connection,
             CoreTables.Decision,
-            rows.ConvertAll(row => View(row, StateOf(row.Id), row.Parts == 0 ? [] : [.. details[row.Id]], NamesIn(row.Id), isKept)),
+            [.. rows.Select((row, i) => View(row, StateOf(row.Id), row.Parts == 0 ? [] : [.. details[row.Id]], names(texts[i]), isKept))],
             p => (p.Approval?.Id ?? Guid.Empty, p.Approval?.Reason ?? ""),
             p => p with { Approval = p.Approval! with { Reason = "" } }
         );
@@ -445,11 +445,6 @@ public sealed class PostReader(
         List<Guid> PostsWith(int part) => rows.FindAll(row => ((row.Parts >> part) & 1) != 0).ConvertAll(row => row.Id);
 
         PostState StateOf(Guid post) => states.GetValueOrDefault(post, PostState.AsWritten);
-
-        Guid IdOfText(Guid post) => StateOf(post).Edit?.Id ?? post;
-
-        NamesInText NamesIn(Guid post) =>
-            people.Count + headings.Count == 0 ? NamesInText.None : new(new([.. people[IdOfText(post)]]), new([.. headings[post]]));
     }
 
     private PostView View(PostRow row, PostState state, object[] details, NamesInText names, bool isKept)

@@ -4,7 +4,7 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Forum.Posts;
 
 /// <summary>A post.</summary>
-/// <param name="Body">The current text; empty if the post was deleted.</param>
+/// <param name="Body">The current text as it is stored, which is not for readers; empty if the post was deleted.</param>
 /// <param name="Render">Returns <see cref="Html"/>.</param>
 /// <param name="Origin">The server id of the node that wrote it.</param>
 /// <param name="RepliesTo">The post that it replies to, and the name of its author. Null unless all readers of the topic see that
@@ -78,6 +78,9 @@ public sealed record PostView(
 
     /// <summary><see cref="Body"/> with the current names of the people in it, for excerpts and quotes.</summary>
     public string ShownBody => Names.ApplyTo(Body).Text;
+
+    /// <summary><see cref="Body"/> without the names of closed accounts, for programs and editors.</summary>
+    public string Source => Names.WithoutClosed(Body);
 
     /// <summary>The approximate size in memory.</summary>
     public int Bytes => 600 + (sizeof(char) * (State.Edit?.Body ?? Body).Length) + Details.OfType<ILargeDetail>().Sum(d => d.Bytes);

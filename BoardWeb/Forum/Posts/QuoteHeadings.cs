@@ -24,11 +24,12 @@ internal static partial class QuoteHeadings
 
     private static readonly ILookup<Guid, (string, string)> None = Array.Empty<(string, string)>().ToLookup(_ => Guid.Empty);
 
-    /// <param name="Replied">The current name of the author of the post that it replies to; null if there is none.</param>
-    public sealed record Quoting(Guid Id, Guid Topic, string Body, string? Replied);
+    /// <summary>False if a text has no heading of a quote.</summary>
+    public static bool MayBeIn(string body) =>
+        body.Contains("**:", StringComparison.Ordinal) || body.Contains("**](", StringComparison.Ordinal);
 
-    /// <summary>By post, the names that are no longer current, with the current ones. Most posts need no query.</summary>
-    public static ILookup<Guid, (string Written, string Current)> Of(DbConnection connection, IEnumerable<Quoting> posts)
+    /// <summary>By text, the names that are no longer current, with the current ones. Most posts need no query.</summary>
+    public static ILookup<Guid, (string Written, string Current)> Of(DbConnection connection, IEnumerable<StoredText> posts)
     {
         var quotes = posts.SelectMany(QuotesIn).ToList();
         if (quotes.Count == 0)
@@ -47,7 +48,7 @@ internal static partial class QuoteHeadings
         {
             var (name, suffix) = AccountName.Split(quote.Name);
             var key = AccountName.KeyOf(name);
-            var owner = owners[key].FirstOrDefault(a => a < quote.Post.Id && (suffix is null || Ids.SuffixOf(a) == suffix));
+            var owner = owners[key].FirstOrDefault(a => a < quote.Post.Post && (suffix is null || Ids.SuffixOf(a) == suffix));
             if (!names.TryGetValue(owner, out var current))
                 return null;
             return AccountName.KeyOf(AccountName.Split(current).Name) == key ? quote.Name : current;
@@ -55,8 +56,10 @@ internal static partial class QuoteHeadings
 
         string? OfClosed(Quote quote)
         {
-            if (!earlier.TryGetValue(quote.Post.Id, out var closed))
-                earlier[quote.Post.Id] = closed = ByClosedAccounts(connection, quote.Post);
+            if (quote.Linked is { } linked && ClosedAuthorOf(connection, linked) is { } author)
+                return author;
+            if (!earlier.TryGetValue(quote.Post.Post, out var closed))
+                earlier[quote.Post.Post] = closed = ByClosedAccounts(connection, quote.Post);
             return closed.Find(p => p.Body.Contains(quote.Beginning, StringComparison.Ordinal)).Author
                 ?? (IsAnonymous(quote.Post.Replied) ? quote.Post.Replied : closed.Find(p => p.Body.Length == 0).Author);
         }
@@ -73,11 +76,11 @@ internal static partial class QuoteHeadings
                         : heading.Value
                 );
 
-    private static IEnumerable<Quote> QuotesIn(Quoting post) =>
-        post.Body.Contains("**:", StringComparison.Ordinal) || post.Body.Contains("**](", StringComparison.Ordinal)
+    private static IEnumerable<Quote> QuotesIn(StoredText post) =>
+        MayBeIn(post.Body)
             ? Heading()
                 .Matches(post.Body)
-                .Select(heading => new Quote(post, NameIn(heading), heading.Groups["beginning"].Value.Trim()))
+                .Select(heading => new Quote(post, NameIn(heading), heading.Groups["beginning"].Value.Trim(), LinkIn(heading)))
                 .Where(quote => quote.Name != post.Replied && !IsAnonymous(quote.Name))
                 .DistinctBy(quote => quote.Name)
                 .Take(MaxNames)
@@ -85,10 +88,23 @@ internal static partial class QuoteHeadings
 
     private static string NameIn(Match heading) => heading.Groups["name"].Value.Replace("\\", "", StringComparison.Ordinal);
 
-    private static bool IsAnonymous(string? name) => name?.StartsWith($"{NameQueries.Anonymous}~", StringComparison.Ordinal) == true;
+    private static Guid? LinkIn(Match heading) =>
+        heading.Groups["after"].Value.Split("#p-") is [_, var rest] && Guid.TryParse(rest.AsSpan(..^2), out var post) ? post : null;
+
+    public static bool IsAnonymous(string? name) => name?.StartsWith($"{NameQueries.Anonymous}~", StringComparison.Ordinal) == true;
+
+    /// <summary>Null unless the account that wrote this post is closed. The post can be in any topic.</summary>
+    private static string? ClosedAuthorOf(DbConnection connection, Guid post) =>
+        connection.ExecuteScalar<string?>(
+            $"""
+            SELECT {NameQueries.Shown("a")} FROM post p STRAIGHT_JOIN account a ON a.id = p.author_id
+            WHERE p.id = @post AND ({NameQueries.IsOpen("a.id")}) = 0
+            """,
+            new { post = Ids.Bytes(post) }
+        );
 
     /// <summary>The earlier texts of closed accounts, the latest first. Deleted ones have no text.</summary>
-    private static List<(string Body, string Author)> ByClosedAccounts(DbConnection connection, Quoting post)
+    private static List<(string Body, string Author)> ByClosedAccounts(DbConnection connection, StoredText post)
     {
         var found = connection
             .Query<(byte[] Id, string Body, string Author)>(
@@ -100,7 +116,7 @@ internal static partial class QuoteHeadings
                 ) w STRAIGHT_JOIN post q ON q.id = w.id STRAIGHT_JOIN account a ON a.id = q.author_id
                 WHERE ({NameQueries.IsOpen("a.id")}) = 0 OR {PostRevisions.Exist("q.id")} ORDER BY q.id DESC
                 """,
-                new { topic = Ids.Bytes(post.Topic), id = Ids.Bytes(post.Id) }
+                new { topic = Ids.Bytes(post.Topic), id = Ids.Bytes(post.Post) }
             )
             .AsList();
         var states = PostRevisions.Of(connection, found.ConvertAll(p => Ids.Of(p.Id)));
@@ -122,5 +138,6 @@ internal static partial class QuoteHeadings
     private static partial Regex Heading();
 
     /// <param name="Beginning">The first quoted characters.</param>
-    private sealed record Quote(Quoting Post, string Name, string Beginning);
+    /// <param name="Linked">The post to which the heading links; null if there is none.</param>
+    private sealed record Quote(StoredText Post, string Name, string Beginning, Guid? Linked);
 }

@@ -256,19 +256,27 @@ public sealed class TopicActivityReader(
             return [];
         var changed = PostRevisions.Of(connection, posts, people);
         var texts = connection
-            .QueryOnce<(byte[] Id, string Body, bool IsReply)>(
+            .QueryOnce<(byte[] Id, byte[] Topic, string Body, bool IsReply)>(
                 $"""
-                SELECT p.id, LEFT(p.body, {Excerpt.SourceLength}),
+                SELECT p.id, p.topic_id, LEFT(p.body, {Excerpt.SourceLength}),
                   IF(p.id IN @earliest, NOT {FirstPost.Is("p", PostFacts.Review | PostFacts.Removal)}, 0)
                 FROM post p WHERE p.id IN @posts
                 """,
                 new { posts = posts.Select(Ids.Bytes), earliest = earliest.Select(Ids.Bytes) }
             )
-            .Select(r => (Id: Ids.Of(r.Id), r.Body, r.IsReply, State: changed.GetValueOrDefault(Ids.Of(r.Id), PostState.AsWritten)))
+            .Select(r =>
+                (Id: Ids.Of(r.Id), r.Topic, r.Body, r.IsReply, State: changed.GetValueOrDefault(Ids.Of(r.Id), PostState.AsWritten))
+            )
             .Where(p => p.State.IsShown)
-            .Select(p => (p.Id, Text: p.State.Edit?.Id ?? p.Id, Body: p.State.TextOf(p.Body), p.State.Editor?.By, p.IsReply))
+            .Select(p =>
+                (
+                    Text: new StoredText(p.State.Edit?.Id ?? p.Id, p.Id, Ids.Of(p.Topic), p.State.TextOf(p.Body), null),
+                    p.State.Editor?.By,
+                    p.IsReply
+                )
+            )
             .ToList();
-        var named = Mentions.Of(connection, [.. texts.Where(p => Mentions.MayBeIn(p.Body)).Select(p => p.Text)]);
-        return texts.ToDictionary(p => p.Id, p => (p.Body, p.By, p.IsReply, NamesInText.None with { People = new([.. named[p.Text]]) }));
+        var names = NamesInText.Of(connection, texts.ConvertAll(p => p.Text), showsQuotes: false);
+        return texts.ToDictionary(p => p.Text.Post, p => (p.Text.Body, p.By, p.IsReply, names(p.Text)));
     }
 }

@@ -15,7 +15,22 @@ public sealed class ExportGate(BoardDatabase database, PostReader posts, Decisio
 {
     /// <param name="rows">Rows of one table.</param>
     /// <param name="owner">The reader of an export of own data; null for that of the board.</param>
+    /// <returns>Their texts lack the names of closed accounts, which no board could recognize after an import.</returns>
     public async Task<List<NewRow>> FilterAsync(List<NewRow> rows, Viewer? owner, CancellationToken cancel)
+    {
+        rows = await AllowedAsync(rows, owner, cancel);
+        if (rows is not [{ Table: var table }, ..] || (table != CoreTables.Post && table != CoreTables.PostRevision))
+            return rows;
+        var texts = rows.Select(row => (row.Id, row.IdIn(PostColumnOf(table)!), row["body"] as string ?? ""));
+        var (changed, at) = (await database.ReadAsync(c => ClosedNames.RemoveFrom(c, texts), cancel), table.IndexOf("body"));
+        return rows.ConvertAll(row =>
+            changed.TryGetValue(row.Id, out var body)
+                ? new NewRow(row.Id, table, [.. row.Values[..at], body, .. row.Values[(at + 1)..]])
+                : row
+        );
+    }
+
+    private async Task<List<NewRow>> AllowedAsync(List<NewRow> rows, Viewer? owner, CancellationToken cancel)
     {
         if (owner is { } member)
         {

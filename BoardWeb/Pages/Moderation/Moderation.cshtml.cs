@@ -60,7 +60,7 @@ public sealed class ModerationModel(
         new HtmlFormattableString("<a href=\"/u/{0}#approve\" dir=\"auto\">{1}</a>", application.Subject, application.By);
 
     /// <summary>As it was typed, so that the addresses of links show.</summary>
-    public static string BeginningOf(PostView post) => UserText.Cut(UserText.OneLine(post.Body), BeginningLength);
+    public static string BeginningOf(PostView post) => UserText.Cut(UserText.OneLine(post.Source), BeginningLength);
 
     /// <summary>The copy as plain text; null if the queue shows all of it anyway.</summary>
     /// <param name="title">The present one of the topic.</param>

@@ -216,6 +216,9 @@ public sealed class SearchIndexer(
             // A removal can move a title between a post that is indexed and one that is not yet.
             if (IsBuilding && update.HasRemovals)
                 _repair!.Request();
+            // No row says which posts quote a closed account.
+            if ((await update.ClosedByAsync(changes, cancel)).Length > 0)
+                _repair!.Request();
             await NoteCalmAsync(update, cancel);
         }
     }

@@ -20,8 +20,12 @@ internal sealed class SearchRepair(SearchIndex index, SearchUpdate update, RowsV
     private Pass? _pass;
     private bool _needsPass;
 
-    /// <summary>Asks for a comparison although no rows were repaired.</summary>
-    public void Request() => _needsPass = true;
+    /// <summary>Asks for a comparison although no rows were repaired. A restart does not cancel it.</summary>
+    public void Request()
+    {
+        index.ComparedFor = null;
+        _needsPass = true;
+    }
 
     /// <summary>Works for one turn. Returns true if there is more to do.</summary>
     public async Task<bool> ContinueAsync(RowsVersion rows, CancellationToken cancel)

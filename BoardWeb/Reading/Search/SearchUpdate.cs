@@ -31,6 +31,8 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, IS
         "SELECT r.id FROM post p STRAIGHT_JOIN post r FORCE INDEX (by_request) "
         + "ON r.request_key = p.request_key AND r.id > p.id WHERE p.id IN @ids";
 
+    private const string Mentioning = "SELECT DISTINCT post_id FROM mention WHERE account_id IN @ids AND kind = 'mention'";
+
     private const string WithRemoval = $"SELECT DISTINCT subject_id FROM decision WHERE property = '{Removal.Property}'";
 
     /// <summary>The rows have changed what is removed.</summary>
@@ -76,7 +78,15 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, IS
     {
         var tables = parts.Select(part => part.Table).Append(CoreTables.PostRevision).ToHashSet();
         var revised = changes.Where(row => tables.Contains(row.Table)).Select(row => row.IdIn("post_id"));
-        return [.. revised.Union(DecidedBy(changes)).Union(await PostFamilies.RelativesAsync(database, changes, cancel))];
+        var naming = await IdsAsync(Mentioning, await ClosedByAsync(changes, cancel), cancel);
+        return [.. revised.Union(naming).Union(DecidedBy(changes)).Union(await PostFamilies.RelativesAsync(database, changes, cancel))];
+    }
+
+    /// <summary>The accounts that these rows close.</summary>
+    public Task<Guid[]> ClosedByAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    {
+        var erased = changes.Where(row => row.Table == CoreTables.Decision && row.TextIn("property") == DecisionProperty.Erased);
+        return IdsAsync("SELECT id FROM account WHERE id IN @ids", [.. erased.Select(row => row.IdIn("subject_id"))], cancel);
     }
 
     /// <summary>The posts that have the titles of the topics that these rows rename.</summary>
@@ -203,19 +213,21 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, IS
         var states = PostRevisions.Of(connection, [.. rows.Where(row => row.Revised).Select(row => Ids.Of(row.Id))]);
         var topics = TopicsOf(connection, rows.Select(row => Ids.Of(row.Topic)).Distinct());
         var further = parts.SelectMany(part => part.Read(connection, posts)).ToLookup(each => each.Post, each => each.Words);
+        var sources = ClosedNames.RemoveFrom(connection, rows.Select(TextOf));
         var read = rows.ConvertAll(row =>
         {
             var id = Ids.Of(row.Id);
             var state = states.GetValueOrDefault(id, PostState.AsWritten);
             var topic = topics.GetValueOrDefault(Ids.Of(row.Topic));
             var shown = state.IsShown && row.Published && (row.Twin is null || Ids.Of(row.Twin) > id);
+            var text = TextOf(row);
             return new IndexedPost(
                 id,
                 row.Node,
                 Ids.Of(row.Topic),
                 Ids.Of(row.Author),
                 topic.First == id ? topic.Title : "",
-                shown ? string.Join('\n', further[id].Prepend(state.Edit?.Body ?? row.Body)) : null,
+                shown ? string.Join('\n', further[id].Prepend(sources.GetValueOrDefault(text.Id, text.Body))) : null,
                 topic.Channel,
                 state.Erasure is not null
             )
@@ -227,6 +239,12 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, IS
             };
         });
         return WithLinks(connection, read);
+
+        (Guid Id, Guid Post, string Body) TextOf(Row row)
+        {
+            var (post, edit) = (Ids.Of(row.Id), states.GetValueOrDefault(Ids.Of(row.Id))?.Edit);
+            return (edit?.Id ?? post, post, edit?.Body ?? row.Body);
+        }
     }
 
     private static List<IndexedPost> WithLinks(DbConnection connection, List<IndexedPost> posts)
