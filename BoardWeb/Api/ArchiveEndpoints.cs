@@ -53,6 +53,7 @@ public static class ArchiveEndpoints
             .AddSingleton<ExportedContents>()
             .AddSingleton<BoardImport>()
             .AddSingleton<ExportGate>()
+            .AddSingleton<PersonalData>()
             .AddSingleton<UnsentFiles>()
             .AddSingleton<IExportPart, ExportedHomonyms>()
             .AddSingleton<BoardExport>()

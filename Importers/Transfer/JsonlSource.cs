@@ -39,7 +39,7 @@ internal sealed class JsonlSource(Stream stream, Func<string, Guid, bool>? exist
                 continue;
             var type = check.Add(line, offset);
             // Send the first line too, so that the board can refuse its own export.
-            if (type == "end")
+            if (type is "end" or "personal")
                 continue;
             if (type != "export")
                 report.Read++;

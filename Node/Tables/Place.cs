@@ -18,7 +18,7 @@ public enum PlaceKind
 /// <param name="Column">The column that names the place; null if all rows have the same.</param>
 public sealed record Place(PlaceKind Kind, string? Column = null)
 {
-    /// <summary>Secrets and records of the programs. No export contains them.</summary>
+    /// <summary>Secrets and records of the programs. Only their owner's export can tell of them, without the secrets.</summary>
     public static readonly Place Internal = new(PlaceKind.Internal);
 
     /// <summary>Private rows of <see cref="Table.Owner"/>. Only that person's own export can contain them.</summary>

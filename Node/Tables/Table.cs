@@ -30,7 +30,7 @@ public sealed class Table
     /// <summary>Whose audience can read a row.</summary>
     public required Place Place { get; init; }
 
-    /// <summary>How rows appear in exports; null if they are neither exported nor imported.</summary>
+    /// <summary>How rows appear in exports; null if only their owner gets them, as objects that no import takes.</summary>
     public required Export? Export { get; init; }
 
     /// <summary>What erasures remove; empty if rows have no content that can be erased. Daemons do this work, so a table with such

@@ -49,6 +49,8 @@ public sealed class EveryTableTests : IDisposable
         AssertHas(await ExportAsync(null), open.Where(IsShared).Concat(outside));
         AssertHas(await ExportAsync(bob.Owner, onlyShared: true), outside);
 
+        await OwnersGetTheirRowsWithoutSecretsAsync(ann.Owner, open);
+
         var content = open.FindAll(r => !BoardSchema.Changing.Contains(r.Table.Name));
         var original = await ReadAsync(content);
         await RepairAsync(content, original);
@@ -80,6 +82,28 @@ public sealed class EveryTableTests : IDisposable
     /// <summary>By its columns, so that a wrong <see cref="Table.Place"/> is found.</summary>
     private static bool IsAboutTopic(Table table) =>
         table == CoreTables.Topic || table.Columns.Any(c => c.Name is "topic_id" or "post_id" or "subject_id" or "file_id" or "content_id");
+
+    private async Task OwnersGetTheirRowsWithoutSecretsAsync(Guid owner, List<NewRow> rows)
+    {
+        const string Texts =
+            "api_token.label attention.level begun_session.userAgent digest_choice.frequency digest_sent.outcome draft.about draft.body "
+            + "draft.place draft.title external_login.provider mail_address.address mail_choice.language mail_pause.what "
+            + "mailing_sent.outcome passkey.label push_device.language";
+        var personal = await ExportAsync(owner, personal: true);
+        Assert.Equal(rows.Where(r => PersonalData.Includes(r.Table)).Select(r => r.Id).Order(), personal.Keys.Order());
+        Assert.Empty(await ExportAsync(owner, onlyShared: true, personal: true));
+        Assert.Empty(await ExportAsync(null, personal: true));
+        var shown =
+            from item in personal.Values.Select(line => JsonElement.Parse(line))
+            from each in item.EnumerateObject()
+            where $"{each.Value}" == Secret || $"{each.Value}".EndsWith('=')
+            select $"{item.GetProperty("table")}.{each.Name}";
+        Assert.Equal(Texts.Split(' '), shown.Order(StringComparer.Ordinal));
+        var import = await _node
+            .Service<BoardImport>()
+            .ImportAsync(Encoding.UTF8.GetBytes(string.Join('\n', personal.Values)), Next(), Cancel);
+        Assert.Equal((0, 0), (import.Written, import.Refused.Count));
+    }
 
     private async Task ImportRestoresAsync(SampleRows sample, List<NewRow> rows)
     {
@@ -175,12 +199,15 @@ public sealed class EveryTableTests : IDisposable
     }
 
     /// <summary>The lines of all objects, by id.</summary>
-    private async Task<Dictionary<Guid, string>> ExportAsync(Guid? owner, bool onlyShared = false)
+    /// <param name="personal">Those that no import takes, instead of the others.</param>
+    private async Task<Dictionary<Guid, string>> ExportAsync(Guid? owner, bool onlyShared = false, bool personal = false)
     {
         using var output = new MemoryStream();
         await _node.Service<BoardExport>().WriteAsync(output, owner, () => { }, Cancel, onlyShared);
         var lines = Encoding.UTF8.GetString(output.ToArray()).TrimEnd().Split('\n')[1..^1];
-        return lines.ToDictionary(line => JsonElement.Parse(line).GetProperty("id").GetGuid());
+        return lines
+            .Where(line => JsonElement.Parse(line).GetProperty("type").ValueEquals(PersonalData.Type) == personal)
+            .ToDictionary(line => JsonElement.Parse(line).GetProperty("id").GetGuid());
     }
 
     private async Task<List<Row>> ReadAsync(List<NewRow> rows)

@@ -53,7 +53,7 @@ internal sealed partial class VisibleRows
         ("api_token_grant", (v, row) => If(v._rows.Find("api_token", row["token_id"])?["account_id"] == v._sight.Me, row)),
         ("hook hook_option hook_delivery old_forum old_address", (v, row) => If(v._sight.Administers, row)),
         ("decision", (v, row) => v.Decision(row)),
-        ("last_visit", (v, row) => If(v._sight.Administers, row)),
+        ("last_visit", (v, row) => Private(v, row) ?? If(v._sight.Administers, row)),
         ("person_note", (v, row) => If(v._sight.Moderates && row["account_id"] != v._sight.Me, row)),
         ("group_member", (v, row) => Private(v, row) ?? If(v._sight.SeesMembersOf(row["group_id"]), row)),
         ("channel", (v, row) => v.Channel(row)),

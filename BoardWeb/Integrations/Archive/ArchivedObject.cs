@@ -19,9 +19,15 @@ internal static class ArchivedObject
         json.WriteStartObject();
         json.WriteString("type", row.Table.Export!.Type);
         json.WriteString("id", row.Id);
+        WriteFields(json, row, _ => true);
+        json.WriteEndObject();
+    }
+
+    public static void WriteFields(Utf8JsonWriter json, NewRow row, Func<Column, bool> isWanted)
+    {
         foreach (var (column, value) in row.Table.Columns.Zip(row.Values))
         {
-            if (column.Field is not { } field || value is null or DBNull)
+            if (column.Field is not { } field || value is null or DBNull || !isWanted(column))
                 continue;
             if (column.Type == ColumnType.Id)
                 json.WriteString(field, Ids.Of((byte[])value));
@@ -34,7 +40,6 @@ internal static class ArchivedObject
             else
                 json.WriteString(field, (string)value);
         }
-        json.WriteEndObject();
     }
 
     /// <exception cref="FormatException">A field is missing or invalid. The message is shown to the user.</exception>

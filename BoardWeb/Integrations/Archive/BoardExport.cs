@@ -12,6 +12,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Publishing.Repeats;
 using Connect.Node.Database;
+using Connect.Node.Files;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -26,6 +27,7 @@ public sealed class BoardExport(
     BoardDatabase database,
     BoardImport boardImport,
     ExportGate gate,
+    PersonalData personal,
     UnsentFiles unsent,
     ExportedContents contents,
     ChangeFeed feed,
@@ -122,6 +124,8 @@ public sealed class BoardExport(
         foreach (var part in author is null ? parts : [])
             for (Guid? next = Guid.Empty; next is { } after; )
                 next = await CopyAsync(c => Computed(c, part, after));
+        if (author is not null && !onlyShared)
+            await PersonalAsync([.. uploaders]);
         var end = new JsonObject { ["type"] = BoardImport.End, ["objects"] = objects };
         if (incomplete.Count > 0)
             end["incompleteFiles"] = new JsonArray([.. incomplete.Take(MaxNamed).Select(id => (JsonNode)id)]);
@@ -146,9 +150,28 @@ public sealed class BoardExport(
             if (rows is [var first, ..] && first.Table == CoreTables.File)
                 foreach (var file in rows)
                     await FileAsync(file);
+            else if (author is not null && rows is [var account, ..] && account.Table == CoreTables.Account)
+                await AccountsAsync(rows);
             else
                 await RowsAsync(rows);
             return page.Next;
+        }
+
+        async Task AccountsAsync(List<NewRow> accounts)
+        {
+            var current = await ExportRetry.ReadAsync(() => database.ReadAsync(c => personal.Renamed(c, accounts), cancel), cancel);
+            await RowsAsync(current);
+            // They have the first names.
+            await RowsAsync([.. accounts.Except(current)], arePersonal: true);
+        }
+
+        async Task PersonalAsync(List<Guid> accounts)
+        {
+            var decided = await ExportRetry.ReadAsync(() => database.ReadAsync(c => personal.Decided(c, accounts), cancel), cancel);
+            await RowsAsync(decided, arePersonal: true);
+            foreach (var table in tables.Where(t => PersonalData.Includes(t) && feed.Has(t)).OrderBy(t => (t.Step, t.Name)))
+                for (Guid? next = Guid.Empty; next is { } after; )
+                    next = await CopyAsync(c => Page(c, table, ExportQuery.IsOfOwners(table, accounts), after, author));
         }
 
         async Task DuplicatesAsync()
@@ -167,7 +190,7 @@ public sealed class BoardExport(
         {
             if (((string)file["type"]!).StartsWith("image/", StringComparison.Ordinal))
                 pictures[file.Id] = uploaders.Contains(file.IdIn("author_id"));
-            await ContentsAsync(file.Id, ContentClaims.Named(file));
+            await ContentsAsync(file.Id, (string)file["type"]!, ContentClaims.Named(file));
             await RowsAsync([file]);
         }
 
@@ -176,12 +199,12 @@ public sealed class BoardExport(
             var named = await ExportRetry.ReadAsync(() => contents.OfPicturesAsync(documents, pictures, author is null, cancel), cancel);
             foreach (var (file, content) in named)
                 if (versions.Add(content.Id))
-                    await ContentsAsync(file, [(content.Id, content.Size)]);
+                    await ContentsAsync(file, FileKind.Other.Type, [(content.Id, content.Size)]);
         }
 
-        async Task ContentsAsync(Guid file, List<(Guid Id, long Size)> named)
+        async Task ContentsAsync(Guid file, string type, List<(Guid Id, long Size)> named)
         {
-            await foreach (var page in contents.PagesAsync(file, named, cancel))
+            await foreach (var page in contents.PagesAsync(file, type, named, cancel))
             {
                 if (page is null)
                     incomplete.Add(file);
@@ -190,10 +213,10 @@ public sealed class BoardExport(
             }
         }
 
-        ValueTask RowsAsync(List<NewRow> rows)
+        ValueTask RowsAsync(List<NewRow> rows, bool arePersonal = false)
         {
             objects += rows.Count;
-            return output.WriteAsync(Lines(rows), cancel);
+            return output.WriteAsync(Lines(rows, arePersonal), cancel);
         }
 
         ValueTask LineAsync(JsonObject line) => output.WriteAsync(Encoding.UTF8.GetBytes(line.ToJsonString() + "\n"), cancel);
@@ -231,13 +254,16 @@ public sealed class BoardExport(
         return rows;
     }
 
-    private static ReadOnlyMemory<byte> Lines(List<NewRow> rows)
+    private static ReadOnlyMemory<byte> Lines(List<NewRow> rows, bool arePersonal)
     {
         var text = new ArrayBufferWriter<byte>();
         using var json = new Utf8JsonWriter(text, Written);
         foreach (var row in rows)
         {
-            ArchivedObject.Write(json, row);
+            if (arePersonal || row.Table.Export is null)
+                PersonalData.Write(json, row);
+            else
+                ArchivedObject.Write(json, row);
             json.Flush();
             json.Reset();
             text.Write("\n"u8);

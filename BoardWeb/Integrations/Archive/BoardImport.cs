@@ -83,7 +83,7 @@ public sealed class BoardImport(
             try
             {
                 using var json = JsonDocument.Parse(text[range]);
-                if (await IsHeaderOrEndAsync(json.RootElement, cancel))
+                if (await IsSkippedAsync(json.RootElement, cancel))
                 {
                     hadFormulas ??= HadFormulas(json.RootElement);
                     continue;
@@ -210,12 +210,12 @@ public sealed class BoardImport(
         }
     }
 
-    /// <summary>True for the first and the last line of an export.</summary>
-    private async Task<bool> IsHeaderOrEndAsync(JsonElement item, CancellationToken cancel)
+    /// <summary>True for the first and the last line of an export, and for <see cref="PersonalData"/>.</summary>
+    private async Task<bool> IsSkippedAsync(JsonElement item, CancellationToken cancel)
     {
         if (item.ValueKind != JsonValueKind.Object || !item.TryGetProperty("type", out var type) || type.ValueKind != JsonValueKind.String)
             return false;
-        if (type.ValueEquals(End))
+        if (type.ValueEquals(End) || type.ValueEquals(PersonalData.Type))
             return true;
         if (!type.ValueEquals(Header))
             return false;

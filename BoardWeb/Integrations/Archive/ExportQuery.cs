@@ -33,8 +33,10 @@ internal static class ExportQuery
     /// <summary>The rows of these accounts.</summary>
     /// <param name="onlyShared">As in <see cref="Where"/>.</param>
     public static string WhereMerged(Table table, IEnumerable<Guid> owners, bool onlyShared) =>
-        $"{Where(table, onlyOwn: false, onlyShared)} AND ({table.Export!.WhereOwn}) "
-        + $"AND x.{table.Owner} IN ({string.Join(", ", owners.Select(id => $"0x{id:N}"))})";
+        $"{Where(table, onlyOwn: false, onlyShared)} AND ({table.Export!.WhereOwn}) AND {IsOfOwners(table, owners)}";
+
+    public static string IsOfOwners(Table table, IEnumerable<Guid> owners) =>
+        $"x.{table.Owner} IN ({string.Join(", ", owners.Select(id => $"0x{id:N}"))})";
 
     /// <remarks>A row can arrive before its post or topic. It may be private then, so it is left out.</remarks>
     private static string IsShared(Place place)
@@ -60,6 +62,6 @@ internal static class ExportQuery
         var value = column is { Type: ColumnType.Bytes } or { Form: TextForm.Post }
             ? $"LEFT(x.{column.Name}, {column.Max})"
             : $"x.{column.Name}";
-        return table.Export!.OmitsErased ? value : ErasedContent.Value(table, column.Name, has, value);
+        return table.Export is { OmitsErased: true } ? value : ErasedContent.Value(table, column.Name, has, value);
     }
 }

@@ -48,8 +48,10 @@ public sealed class ExportedContents(BoardDatabase database, ChangeFeed feed, Fi
     }
 
     /// <summary>The pages of a file's contents. Null stands for the rest of a content that its store lacks.</summary>
+    /// <param name="type">The media type of the contents.</param>
     public async IAsyncEnumerable<List<NewRow>?> PagesAsync(
         Guid file,
+        string type,
         List<(Guid Id, long Size)> contents,
         [EnumeratorCancellation] CancellationToken cancel
     )
@@ -57,11 +59,12 @@ public sealed class ExportedContents(BoardDatabase database, ChangeFeed feed, Fi
         foreach (var (content, size) in contents)
         {
             var stored = await ExportRetry.ReadAsync(() => PartIdsAsync(content, cancel), cancel);
+            Mp4Routes? routes = null;
             for (var first = 0; first < FileRules.PartsOf(size); first += PageParts)
             {
                 var from = (long)first * FileRules.PartBytes;
                 var length = (int)Math.Min(PageParts * FileRules.PartBytes, size - from);
-                if (await ExportRetry.ReadAsync(() => TryReadAsync(content, from, length, cancel), cancel) is not { } bytes)
+                if (await ExportRetry.ReadAsync(() => TryReadAsync(() => PageAsync(from, length)), cancel) is not { } bytes)
                 {
                     yield return null;
                     break;
@@ -76,6 +79,20 @@ public sealed class ExportedContents(BoardDatabase database, ChangeFeed feed, Fi
                 }
                 yield return page;
             }
+
+            async Task<byte[]> PageAsync(long from, int length)
+            {
+                // A repetition after a failure begins anew.
+                var used = routes ?? Mp4Routes.Of(type, size, BytesAsync);
+                routes = null;
+                var bytes = await BytesAsync(from, length);
+                if (used is not null)
+                    bytes = (await used.WithoutAsync(bytes, from)).ToArray();
+                routes = used;
+                return bytes;
+            }
+
+            Task<byte[]> BytesAsync(long from, int length) => stores.BytesAsync(content, from, length, null, cancel);
         }
     }
 
@@ -91,11 +108,11 @@ public sealed class ExportedContents(BoardDatabase database, ChangeFeed feed, Fi
             cancel
         );
 
-    private async Task<byte[]?> TryReadAsync(Guid content, long from, int length, CancellationToken cancel)
+    private async Task<byte[]?> TryReadAsync(Func<Task<byte[]>> read)
     {
         try
         {
-            return await stores.BytesAsync(content, from, length, null, cancel);
+            return await read();
         }
         catch (Exception e) when (e is ContentMissingException || (e is BucketException && !settings.Files.IsSetUp))
         {
