@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Tests.Applications;
@@ -22,7 +23,7 @@ public sealed class PersonalDataTests(MariaDbStage stage)
         var (second, third, word) = ($"Anna{PageTests.Unique()}", $"Anne{PageTests.Unique()}", PageTests.Unique());
         await ann.ChangeAsync(new { name = second });
         await TestChannel.JsonAsync(admin.PatchAsJsonAsync($"/api/v1/accounts/{ann.Id}", new { name = third }), 200);
-        var moderator = Guid.CreateVersion7();
+        var (moderator, mistake) = (Guid.CreateVersion7(), Guid.Empty);
         await stage
             .A.Service<WriteBatcher>()
             .WriteAsync(
@@ -32,6 +33,17 @@ public sealed class PersonalDataTests(MariaDbStage stage)
                         new NewRow(next(), CoreTables.MailAddress, [ann.Id, $"new{word}@example.org", false]),
                         new NewRow(next(), CoreTables.PersonNote, [ann.Id, next(), moderator, "quarrelsome"]),
                         new NewDecision(next(), ann.Id, StaffKinds.Warned, "", moderator, $"calm{word}"),
+                        new NewDecision(mistake = next(), ann.Id, StaffKinds.Warned, "", moderator, "quarrelsome Ben"),
+                        new NewDecision(
+                            next(),
+                            ann.Id,
+                            StaffKinds.Warned,
+                            DecisionProperty.IdText(mistake),
+                            moderator,
+                            "Ben is quarrelsome"
+                        ),
+                        new NewDecision(next(), ann.Id, AccountKinds.Banned, "", moderator, "less quarrelsome now"),
+                        new NewParticipant(next(), next(), ann.Id, false, moderator),
                     ]
                 )
             );

@@ -60,14 +60,23 @@ public sealed class PersonalData(DecisionReader decisions)
     }
 
     /// <summary>What others have decided on these accounts, without who it was. Their own decisions are ordinary objects.</summary>
-    public List<NewRow> Decided(DbConnection connection, List<Guid> accounts) =>
+    public List<NewRow> Decided(DbConnection connection, List<Guid> accounts)
+    {
+        var all = decisions.History(connection, accounts, OnAccount);
+        return
         [
-            .. from property in OnAccount
-            from decision in decisions.History(connection, accounts, property)
+            .. from decision in all
             where decision.ById != decision.Subject
-            let reason = Explained.Contains(property) ? decision.Reason : null
-            select new NewRow(decision.Id, CoreTables.Decision, [decision.Subject, property, decision.Value, null, reason]),
+            let reason = IsTold(decision) ? decision.Reason : null
+            select new NewRow(decision.Id, CoreTables.Decision, [decision.Subject, decision.Property, decision.Value, null, reason]),
         ];
+
+        // Only the log says why a ban was lifted, and a withdrawn warning can have been meant for somebody else.
+        bool IsTold(Decision decision) =>
+            decision.Property == StaffKinds.Warned
+                ? decision.Value.Length == 0 && !all.Exists(later => later.Value == DecisionProperty.IdText(decision.Id))
+                : decision.Value.Length > 0 && Explained.Contains(decision.Property);
+    }
 
     public static void Write(Utf8JsonWriter json, NewRow row)
     {
@@ -82,7 +91,8 @@ public sealed class PersonalData(DecisionReader decisions)
         json.WriteEndObject();
     }
 
+    /// <summary>The author of such a row is somebody else, like the person who removed its owner from a conversation.</summary>
     private static bool IsShown(Column column) =>
-        column.Type != ColumnType.Bytes
+        column is { Type: not ColumnType.Bytes, Name: not "author_id" }
         && (column.Holds != ColumnContent.Code || column.Form == TextForm.Word || ReadableCodes.Contains(column.Name));
 }
