@@ -79,6 +79,24 @@ public sealed class ClosedNameTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal($"?{body[(name.Length + 1)..]}", source);
     }
 
+    [Fact]
+    public async Task A_word_beside_a_closed_name_stays_in_other_posts_and_can_be_written_again()
+    {
+        using var ann = await SignedUp.OnAsync(mariaDb.A);
+        using var ben = await SignedUp.OnAsync(mariaDb.A);
+        var word = $"@media{PageTests.Unique()}";
+        var opened = await ben.PostAsync("channels/general/topics", new { title = "Styles", body = $"@{ann.Name} try {word}" });
+        await ben.PostAsync($"topics/{opened["id"]}/posts", new { body = $"Like `{word}`" });
+        await ben.PostAsync($"topics/{opened["id"]}/posts", new { body = $"{PostRules.Quote(ben.Name, $"@{ann.Name} try")}Well?" });
+        await ann.PostAsync($"accounts/{ann.Id}/close", new { name = ann.Name, posts = "anonymous" }, 200);
+        await EditAsync(ben, opened["postId"], $"Try {word}");
+
+        var shown = (await ben.Browser.GoAsync($"/t/{opened["id"]}")).DocumentElement.TextContent;
+        Assert.Contains($"Try {word}", shown, StringComparison.Ordinal);
+        Assert.Contains($"Like {word}", shown, StringComparison.Ordinal);
+        Assert.DoesNotContain(ann.Name, shown, StringComparison.Ordinal);
+    }
+
     private static Task<JsonNode> EditAsync(SignedUp author, JsonNode? post, string body) =>
         TestChannel.JsonAsync(author.Api.PutAsJsonAsync($"/api/v1/posts/{post}", new { body }), 200);
 }

@@ -52,15 +52,19 @@ internal static class ClosedNames
         var earlier = MentionsIn(connection, [.. unlinked.Select(each => each.Text.Topic).Distinct()])
             .FindAll(mention => NamesInText.KeysIn(mention.Body).Any(wanted.Contains));
         var theirs = Mentions.Of(connection, [.. earlier.Select(mention => mention.Text).Distinct()]);
-        var closings = earlier
-            .SelectMany(
-                mention => NamesInText.Unknown(mention.Body, theirs[mention.Text]),
-                (mention, key) => (Name: (mention.Topic, key), mention.Closing)
-            )
-            .ToLookup(each => each.Name, each => each.Closing);
-        // A later post can mean somebody who has taken the name since.
+        var meant =
+            from mention in earlier
+            let unknown = NamesInText.Unknown(mention.Body, theirs[mention.Text])
+            let isSure = unknown.Count == theirs[mention.Text].Count(person => person.Key is null)
+            from key in unknown
+            select (Name: (mention.Topic, key), mention.Closing, IsSure: isSure);
+        var closings = meant.ToLookup(each => each.Name);
+        // A later post can mean somebody who has taken the name since. A word that may be no name at all leaves only texts with quotes.
         return unlinked
-            .Where(each => closings[(each.Text.Topic, each.Key)].Any(closing => each.Text.Post < closing))
+            .Where(each =>
+                closings[(each.Text.Topic, each.Key)]
+                    .Any(name => each.Text.Post < name.Closing && (name.IsSure || QuoteHeadings.MayBeIn(each.Text.Body)))
+            )
             .ToLookup(each => each.Text.Id, each => each.Key);
     }
 
