@@ -77,6 +77,22 @@ public sealed class VideoRouteTests(MariaDbStage stage)
     }
 
     [Fact]
+    public async Task An_index_that_leads_back_and_forth_is_not_followed_without_end()
+    {
+        var tables = Box("stsc", Numbers(0, 1, 1, 1, 1)) + Box("stsz", Numbers(0, 1, 1)) + Box("stco", Numbers(0, 1, 1));
+        var tracks = Enumerable.Range(1, 5000).Select(id => Track(id, "sbtl", "tx3g", tables));
+        var (file, read) = (Encoding.Latin1.GetBytes(Brands + Box("moov", [.. tracks])), 0L);
+        await Mp4Routes.Of("video/mp4", file.Length, BytesAsync)!.WithoutAsync(file.AsMemory(0, 1), 0);
+        Assert.InRange(read, 1, 40L << 20);
+
+        Task<byte[]> BytesAsync(long at, int length)
+        {
+            read += length;
+            return Task.FromResult(file.AsSpan((int)at, length).ToArray());
+        }
+    }
+
+    [Fact]
     public async Task Downloads_ranges_and_exports_of_a_video_in_pieces_have_no_places()
     {
         using var ann = stage.A.Client(await stage.MemberAsync($"Ann {PageTests.Unique()}"));

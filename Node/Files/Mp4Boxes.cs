@@ -22,6 +22,9 @@ internal sealed class Mp4Boxes(long size, Func<long, int, Task<byte[]>> read)
     private long _windowAt;
     private int _boxes;
 
+    /// <summary>The bytes that may still be read. Only an index that leads back and forth without end needs more.</summary>
+    private long _allowed = 4 * (size + MaxBytes);
+
     public long Size => size;
 
     /// <summary>An unsigned number in big-endian order. One of eight bytes can overflow.</summary>
@@ -47,6 +50,8 @@ internal sealed class Mp4Boxes(long size, Func<long, int, Task<byte[]>> read)
         {
             var start = from / FileRules.PartBytes * FileRules.PartBytes;
             var end = Math.Min(size, (long)FileRules.PartsOf(until) * FileRules.PartBytes);
+            if ((_allowed -= end - start) < 0)
+                return default;
             _window = await read(start, (int)(end - start));
             _windowAt = start;
         }
