@@ -1,7 +1,9 @@
 using System.Net;
+using Connect.BoardWeb.Integrations.Inbox;
 using Connect.BoardWeb.Tests.Access;
 using MimeKit;
 using Xunit;
+using static Connect.BoardWeb.Tests.Integrations.Mail.Received.Mails;
 
 namespace Connect.BoardWeb.Tests.Integrations.Inbox;
 
@@ -25,6 +27,72 @@ public sealed class QuotedNotificationTests(AccessBoards boards)
         }.ToMessageBody();
         await ann.SendAsync(reply);
         Assert.Equal(own[..2], Assert.Single(await ann.PostsAsync(topic)).Body.Split('\n', StringSplitOptions.TrimEntries));
+    }
+
+    [Theory]
+    [InlineData("Call me.\n\nBest\nAnn\n0171 2345678", "0171 2345678")]
+    [InlineData("Please buy these things\n--\nmilk\neggs", "eggs")]
+    public async Task A_signature_is_folded_in_a_conversation_and_mailed_back_from_a_public_place(string text, string guessed)
+    {
+        var ann = await Correspondent.OnAsync(await boards.OnAsync());
+        var (conversation, _) = await ann.Board.ConversationAsync(ann.Person, "Which day suits you?");
+        Assert.Null((await ReplyAsync()).Answer);
+        var page = await ann.Person.Browser.GoAsync($"/t/{conversation}");
+        Assert.Equal("Signature", page.QuerySelector(".prose details:not([open]) summary")!.TextContent);
+        Assert.Contains(guessed, page.QuerySelector(".prose details")!.TextContent, StringComparison.Ordinal);
+
+        var (topic, _) = await ann.Board.TopicAsync("general", $"{ann.Mention} Which day suits you?");
+        Assert.EndsWith(guessed, (await ReplyAsync()).Answer!.Items[^1].Markdown, StringComparison.Ordinal);
+        Assert.DoesNotContain(guessed, Assert.Single(await ann.PostsAsync(topic)).Body, StringComparison.Ordinal);
+
+        async Task<Handled> ReplyAsync()
+        {
+            var mail = await ann.ReceiveAsync();
+            return await ann.ReplyAsync(mail, $"{text}\n\n{Wrote}\n> {mail.TextBody!.ReplaceLineEndings("\n> ")}");
+        }
+    }
+
+    [Fact]
+    public async Task Only_lines_that_were_typed_into_a_quote_with_marks_are_mailed_back()
+    {
+        const string Post = """
+            Which **day** suits you? See [the plan](https://example.org/plan) and https://example.org/map.
+
+            ## Choices
+
+            1. Saturday, when we have the whole hall for ourselves and nobody has to leave before the evening
+            2. Sunday
+
+            - [x] tea
+            - `cups`
+
+            > Be on time.
+
+            | who | what |
+            | --- | --- |
+            | Ben | cake |
+
+            ```
+            bring --all
+            ```
+            """;
+        var ann = await Correspondent.OnAsync(await boards.OnAsync());
+        await ann.Board.TopicAsync("general", $"{ann.Mention} {Post}");
+        var mail = await ann.ReceiveAsync();
+        var plain = $"Fine.\n\n{Wrote}\n> {mail.TextBody!.ReplaceLineEndings("\n> ")}";
+        var html = $"<div>Fine.</div><div>{WebUtility.HtmlEncode(Wrote)}</div><blockquote type=cite>{mail.HtmlBody}</blockquote>";
+
+        Assert.Null(await ReturnedAsync("plain", plain));
+        Assert.Null(await ReturnedAsync("html", html));
+        var typed = html.Replace("Sunday", "Sunday, not for me", StringComparison.Ordinal);
+        Assert.EndsWith("Sunday, not for me", await ReturnedAsync("html", typed), StringComparison.Ordinal);
+
+        async Task<string?> ReturnedAsync(string type, string text)
+        {
+            using var reply = ann.Writer.Reply(mail, "");
+            reply.Body = new TextPart(type) { Text = text };
+            return (await ann.SendAsync(reply)).Answer?.Items[^1].Markdown;
+        }
     }
 
     [Fact]

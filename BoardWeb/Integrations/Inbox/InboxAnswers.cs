@@ -50,7 +50,7 @@ public sealed class InboxAnswers(MailComposer composer, MailSender sender, MailI
 
     /// <summary>Null if there is nothing to tell.</summary>
     /// <param name="faults">Why files were left out.</param>
-    /// <param name="cut">See <see cref="WrittenMail.Cut"/>.</param>
+    /// <param name="cut">As Markdown, the lines that the post lacks.</param>
     public static Letter? OfPost(IncomingMail mail, Guid topic, bool isHeld, IReadOnlyList<string> faults, string cut)
     {
         if (!isHeld && faults.Count == 0 && cut.Length == 0)

@@ -58,7 +58,7 @@ public sealed class MailPosting(
         return await SaveAsync(
             mail,
             user,
-            (place.Post, topic.Title),
+            (place.Post, topic),
             (_, body) => posting.ReplyAsync(user, topic.Id, body, place.Post.Id, KeyOf(mail), cancel),
             cancel
         );
@@ -90,12 +90,12 @@ public sealed class MailPosting(
             _ => MailResult.Invalid,
         };
 
-    /// <param name="answered">The post that it answers, and the title of its topic; null for a new topic.</param>
+    /// <param name="answered">The post that it answers, and its topic; null for a new topic.</param>
     /// <param name="save">Gets title and text.</param>
     private async Task<Handled> SaveAsync(
         IncomingMail mail,
         ClaimsPrincipal user,
-        (PostView Post, string Title)? answered,
+        (PostView Post, TopicView Topic)? answered,
         Func<string, string, Task<PostingResult>> save,
         CancellationToken cancel
     )
@@ -104,11 +104,14 @@ public sealed class MailPosting(
         if (_pace.WaitFor(author, 1) is not null)
             return new(MailResult.Limit) { MustWait = true };
         _pace.Add(author, 1);
-        var (written, cut) = answered is { } to ? words.OfReply(mail, to.Post, to.Title) : words.OfTopic(mail);
+        var mailed = answered is { } to ? words.OfReply(mail, to.Post, to.Topic.Title) : words.OfTopic(mail);
+        var (written, cut) = (mailed.Written, mailed.LeftOut);
         var (body, faults) = await files.AddAsync(written, user, cancel);
         if (UserText.IsInvisible(body))
             return InboxAnswers.Return(mail, MailResult.Empty, T["Inbox.NoText"], cut, faults);
-        var result = await save(UserText.OneLine(ReplySecret.RemoveFrom(written.Subject)), body);
+        // A signature has personal details, so only the people of a conversation get it.
+        var folds = answered is { Topic.IsConversation: true };
+        var result = await save(UserText.OneLine(ReplySecret.RemoveFrom(written.Subject)), folds ? mailed.FoldedBelow(body) : body);
         if (result.Refusal is { Status: StatusCodes.Status503ServiceUnavailable } busy)
             throw new NodeBusyException(busy.Reason);
         // Another node can have saved it meanwhile, with other ids of files.
@@ -124,7 +127,7 @@ public sealed class MailPosting(
         {
             Topic = topic,
             MustWait = !result.Posted.Write.Satisfied,
-            Answer = InboxAnswers.OfPost(mail, topic, isHeld, faults, cut),
+            Answer = InboxAnswers.OfPost(mail, topic, isHeld, faults, folds ? mailed.Quoted : cut),
         };
     }
 }

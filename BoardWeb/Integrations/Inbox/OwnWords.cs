@@ -5,12 +5,23 @@ using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Integrations.Inbox;
 
+/// <param name="Written">What is posted.</param>
+/// <param name="Signature">As Markdown, the lines that look like a signature.</param>
+/// <param name="Quoted">As Markdown, the lines that look like a quote, although the person may have written them.</param>
+public sealed record MailedWords(WrittenMail Written, string Signature, string Quoted)
+{
+    public string LeftOut => $"{Signature}\n\n{Quoted}".Trim('\n');
+
+    /// <summary>The text of a post with the signature in a folded section below it.</summary>
+    public string FoldedBelow(string body) =>
+        Signature.Length == 0 ? body : $"{body}\n\n[details=\"{T["Inbox.Signature"]}\"]\n{ReplySecret.RemoveFrom(Signature)}\n\n[/details]";
+}
+
 /// <summary>Reads what a person wrote in an email, and cuts what is left of the notification that they got in the current language.
 /// </summary>
 public sealed class OwnWords(MailComposer composer, NodeSettings settings, TimeProvider time)
 {
-    /// <returns>What can be posted, and as Markdown the lines that were cut although the person may have written them.</returns>
-    public (WrittenMail Written, string Cut) OfReply(IncomingMail mail, PostView post, string title)
+    public MailedWords OfReply(IncomingMail mail, PostView post, string title)
     {
         var text = post.IsHeld
             ? ""
@@ -22,20 +33,19 @@ public sealed class OwnWords(MailComposer composer, NodeSettings settings, TimeP
     }
 
     /// <summary>People also begin a topic by replying to a notification. What they forward is meant to be shown.</summary>
-    /// <inheritdoc cref="OfReply" path="/returns"/>
-    public (WrittenMail Written, string Cut) OfTopic(IncomingMail mail)
+    public MailedWords OfTopic(IncomingMail mail)
     {
         var written = WrittenMail.Of(mail.Message, isReply: false);
         return mail.LooksLikeReply && !MailSubject.IsForward(mail.Title)
             ? Without(SentTo(mail) with { Titles = [""] }, written)
-            : (written, written.Cut);
+            : new(written, written.Signature, written.Cut);
     }
 
     /// <summary>As Markdown, all that the person may have written in a reply that is not posted.</summary>
     public string ToReturn(IncomingMail mail, PostView post, string title)
     {
-        var (written, cut) = OfReply(mail, post, title);
-        return $"{WithNames(written.Markdown, written)}\n\n{cut}".Trim('\n');
+        var words = OfReply(mail, post, title);
+        return $"{WithNames(words.Written.Markdown, words.Written)}\n\n{words.LeftOut}".Trim('\n');
     }
 
     /// <summary>Names the pictures in a text that is mailed back.</summary>
@@ -44,14 +54,21 @@ public sealed class OwnWords(MailComposer composer, NodeSettings settings, TimeP
             .Files.Where(file => file.Mark is not null)
             .Aggregate(text, (all, file) => all.Replace(file.Mark!, T["Letter.Picture", file.Name], StringComparison.Ordinal));
 
-    private static (WrittenMail Written, string Cut) Without(SentMail sent, WrittenMail written)
+    private static MailedWords Without(SentMail sent, WrittenMail written)
     {
         var (own, cut) = LeftoverQuote.Split(written.Markdown, sent);
         if (cut.Length == 0)
-            return (written, written.Cut);
-        own = SignedText.WithoutSignature(own);
+        {
+            var (above, below) = LeftoverQuote.Split(written.Signature, sent);
+            return new(written, above, Joined(below, written.Cut));
+        }
+        (own, var signature) = SignedText.Split(own);
         var files = written.Files.Where(file => file.Mark is null || own.Contains(file.Mark, StringComparison.Ordinal));
-        return (written with { Markdown = own, Files = [.. files] }, $"{WithNames(cut, written)}\n\n{written.Cut}".Trim('\n'));
+        // What seemed to be the signature is below the cut, so it can be a part of the notification.
+        var quoted = Joined(WithNames(cut, written), written.Signature, written.Cut);
+        return new(written with { Markdown = own, Files = [.. files] }, WithNames(signature, written), quoted);
+
+        static string Joined(params string[] parts) => string.Join("\n\n", parts.Where(part => part.Length > 0));
     }
 
     private SentMail SentTo(IncomingMail mail) =>

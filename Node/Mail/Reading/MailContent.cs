@@ -68,6 +68,12 @@ internal sealed class MailContent
                 .Where(file => file.Mark is not null || !_embedded.Contains(file.Part)),
         ];
 
+    /// <summary>For a text that is shown without its pictures.</summary>
+    public string WithNamesOfPictures(string text) =>
+        text.Contains(MarkStart, StringComparison.Ordinal)
+            ? _files.Aggregate(text, (all, file) => all.Replace(MarkOf(file), NameOf(file), StringComparison.Ordinal))
+            : text;
+
     private static bool HasQuote(string text) => text.StartsWith('>') || text.Contains("\n>", StringComparison.Ordinal);
 
     private static bool IsHtml(MimeEntity part) => part is TextPart { IsHtml: true } && MailParts.IsText(part);

@@ -19,17 +19,24 @@ internal sealed class OwnText(string subject, bool isAnswer, IReadOnlySet<string
         /// <summary>A part of the email that is answered.</summary>
         Answered,
         Forwarded,
+
+        /// <summary>What follows a quote without marks. Mostly a company has added it.</summary>
+        Appended,
     }
 
-    public string Of(string text)
+    public (string Text, string Signature) Of(string text)
     {
-        var passages = Passages(isAnswer ? JoinedLines.Split(text, subject) : ReplyLine.In(text))
-            .ConvertAll(p => p.Kind == Kind.Written ? p with { Lines = Signature.Without(p.Lines, logos) } : p)
-            .FindAll(p => p.Kind == Kind.Answered || p.Lines.Exists(line => !line.IsBlank));
+        var parts = Passages(isAnswer ? JoinedLines.Split(text, subject) : ReplyLine.In(text)).ConvertAll(Split);
+        var passages = parts.ConvertAll(part => part.Own).FindAll(p => p.Kind == Kind.Answered || p.Lines.Exists(line => !line.IsBlank));
         var quotes = passages.Count(p => p.Kind == Kind.Answered);
-        var kept = passages.Select((_, i) => ReplyLine.Trimmed(Kept(passages, i, quotes))).Where(lines => lines.Count > 0);
-        var own = string.Join("\n\n", kept.Select(lines => string.Join('\n', lines.Select(line => line.Source))));
-        return own.Replace(Signature.Start, "", StringComparison.Ordinal).Replace(Signature.End, "", StringComparison.Ordinal);
+        return (Joined(passages.Select((_, i) => Kept(passages, i, quotes))), Joined(parts.Select(part => part.Signature)));
+    }
+
+    private static string Joined(IEnumerable<List<ReplyLine>> passages)
+    {
+        var kept = passages.Select(ReplyLine.Trimmed).Where(lines => lines.Count > 0);
+        var text = string.Join("\n\n", kept.Select(lines => string.Join('\n', lines.Select(line => line.Source))));
+        return text.Replace(Signature.Start, "", StringComparison.Ordinal).Replace(Signature.End, "", StringComparison.Ordinal);
     }
 
     /// <summary>The end of a quote, which the text below it answers; nothing if the person has not chosen that place.</summary>
@@ -50,6 +57,17 @@ internal sealed class OwnText(string subject, bool isAnswer, IReadOnlySet<string
 
     private static bool IsMark(string text) =>
         text is Signature.Start or Signature.End || text.Contains(MailContent.MarkStart, StringComparison.Ordinal);
+
+    private (Passage Own, List<ReplyLine> Signature) Split(Passage passage)
+    {
+        var (own, signature) = passage.Kind switch
+        {
+            Kind.Written => Signature.Split(passage.Lines, logos),
+            Kind.Appended => ([], Signature.WordsOf(passage.Lines, logos)),
+            _ => (passage.Lines, []),
+        };
+        return (passage with { Lines = own }, signature);
+    }
 
     private List<ReplyLine> Kept(List<Passage> passages, int index, int quotes)
     {
@@ -78,8 +96,9 @@ internal sealed class OwnText(string subject, bool isAnswer, IReadOnlySet<string
                 // Such a quote has no visible end, unless it is the board's. Companies add text there, so it counts only if it is all.
                 var footer = lines.FindLastIndex(BoardFooter.HasLink);
                 Add(Kind.Answered, [ReplyLine.Blank]);
-                if (footer > i && !passages.Exists(p => Signature.Without(p.Lines, logos).Count > 0))
-                    Add(Kind.Written, lines[BoardFooter.End(lines, footer)..]);
+                var hasText = passages.Exists(p => Signature.Split(p.Lines, logos).Own.Count > 0);
+                if (footer > i)
+                    Add(hasText ? Kind.Appended : Kind.Written, lines[BoardFooter.End(lines, footer)..]);
                 break;
             }
             if (isAnswer && start is not null)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Connect.Node.Mail;
 
-/// <summary>Removes what a mail program or a company has added below a person's text. A greeting and the name below it stay.</summary>
+/// <summary>Finds what a mail program or a company has added below a person's text. A greeting and the name below it stay.</summary>
 internal static partial class Signature
 {
     /// <summary>Lines around a signature that HTML has marked. They are noncharacters of Unicode, which no text contains.</summary>
@@ -22,17 +22,29 @@ internal static partial class Signature
     private const RegexOptions AnyCase = RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
 
     /// <param name="logos">The marks of pictures that are small enough to be a logo.</param>
-    public static List<ReplyLine> Without(List<ReplyLine> given, IReadOnlySet<string> logos)
+    /// <returns>The person's text, and what looks like a signature. That is a guess, so the caller must not drop it.</returns>
+    public static (List<ReplyLine> Own, List<ReplyLine> Signature) Split(List<ReplyLine> given, IReadOnlySet<string> logos)
     {
-        var lines = WithoutEnding(WithoutMarked(given));
+        var (unmarked, marked) = SplitMarked(given);
+        var lines = WithoutEnding(unmarked);
         for (var i = Math.Max(0, lines.Count - (3 * MaxLines)); i < lines.Count; i++)
         {
             var postscript = lines.FindIndex(i + 1, line => Postscript().IsMatch(line.Short)) is >= 0 and var found ? found : lines.Count;
             var before = i > 0 ? lines[lines.FindLastIndex(i - 1, line => !line.IsBlank)] : null;
             if (StartAt(lines[i..postscript], before, logos) is { } start)
-                return ReplyLine.Trimmed([.. WithoutEnding(lines[..(i + start)]), ReplyLine.Blank, .. lines[postscript..]]);
+            {
+                var own = ReplyLine.Trimmed([.. WithoutEnding(lines[..(i + start)]), ReplyLine.Blank, .. lines[postscript..]]);
+                return (own, WordsOf([.. lines[(i + start)..postscript], ReplyLine.Blank, .. marked], logos));
+            }
         }
-        return lines;
+        return (lines, WordsOf(marked, logos));
+    }
+
+    /// <summary>Leaves out what no person has typed: the dashes above a signature, logos, stock lines and the board's own footer.</summary>
+    public static List<ReplyLine> WordsOf(List<ReplyLine> signature, IReadOnlySet<string> logos)
+    {
+        var typed = BoardFooter.Without(signature).Where(l => l.Text is not (Start or End) && !logos.Contains(l.Text));
+        return WithoutEnding([.. typed.SkipWhile(line => line.IsBlank || line.IsRule || line.Text == "—")]);
     }
 
     /// <summary>The index at which a signature starts, if the first line announces one; otherwise null.</summary>
@@ -78,9 +90,9 @@ internal static partial class Signature
         lines.Count > 0 && Notice().IsMatch(lines[0].Text) && !lines.Exists(l => l.IsBlank) && lines.Sum(l => l.Text.Length) >= MinNotice;
 
     /// <summary>People also type into the signature that their program has prepared. So it stays if it starts with a sentence.</summary>
-    private static List<ReplyLine> WithoutMarked(List<ReplyLine> lines)
+    private static (List<ReplyLine> Kept, List<ReplyLine> Marked) SplitMarked(List<ReplyLine> lines)
     {
-        var kept = new List<ReplyLine>();
+        var (kept, marked) = (new List<ReplyLine>(), new List<ReplyLine>());
         for (var i = 0; i < lines.Count; i++)
         {
             if (lines[i].Text != Start)
@@ -91,10 +103,13 @@ internal static partial class Signature
             var end = lines.FindIndex(i + 1, line => line.Text is Start or End) is >= 0 and var found ? found : lines.Count;
             var isAnnounced = kept.FindLast(line => !line.IsBlank)?.Text == "--";
             if (isAnnounced || lines[(i + 1)..end].Find(line => !line.IsBlank) is not { } first || !IsSentence(first))
+            {
+                marked.AddRange(lines[(i + 1)..end]);
                 i = end - 1;
+            }
         }
         kept.RemoveAll(line => line.Text == End);
-        return kept;
+        return (kept, marked);
     }
 
     /// <summary>Removes rules and lines like "Sent from my iPhone" from the end.</summary>

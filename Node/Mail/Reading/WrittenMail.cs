@@ -21,6 +21,9 @@ public sealed partial record WrittenMail(string Subject, string Markdown, IReadO
     /// <summary>As Markdown, the lines that the person may have typed into the quote, and that are not in <see cref="Markdown"/>.</summary>
     public string Cut { get; private init; } = "";
 
+    /// <summary>As Markdown, the lines that look like a signature. The person may have typed them too.</summary>
+    public string Signature { get; private init; } = "";
+
     /// <param name="isReply">False if the email starts a topic. Then its quotes stay, unless it answers another email.</param>
     /// <param name="sent">The plain text of the post that it answers; empty if that is not known.</param>
     public static WrittenMail Of(MimeMessage mail, bool isReply, string sent = "")
@@ -31,20 +34,28 @@ public sealed partial record WrittenMail(string Subject, string Markdown, IReadO
         var content = new MailContent(mail);
         var own = new OwnText(subject.Text, isAnswer, content.Logos);
         var chosen = content.Rich;
-        var text = own.Of(chosen.Text);
+        var (text, signature) = own.Of(chosen.Text);
         if (content.Plain is { } plain && !content.NeedsHtml(text))
         {
             chosen = plain;
-            text = own.Of(plain.Text);
+            (text, signature) = own.Of(plain.Text);
         }
         text = BoardFooter.WithoutSecrets(string.Join("\n\n", [text, .. content.Forwarded]));
-        var markdown = MailText.Markdown(Tidy(MailLine.Cut(text, MaxText)), chosen.IsFlowed).TrimEnd();
-        var cut = isReply ? BoardFooter.WithoutSecrets(UnmarkedQuote.AddedTo(content.Rich.Text, subject.Text, sent)) : "";
+        var markdown = MarkdownOf(text, chosen.IsFlowed);
+        var known = string.Join('\n', sent, MailLine.Cut(text, MaxText), MailLine.Cut(signature, MaxText));
+        var cut = isAnswer ? TypedInQuote.Of(content.Rich.Text, subject.Text, known, knowsPost: sent.Length > 0) : "";
         return new(subject.Text, markdown, content.FilesOf(markdown))
         {
-            Cut = cut.Length == 0 ? "" : MailText.Markdown(Tidy(MailLine.Cut(cut, MaxText))).TrimEnd(),
+            Cut = MarkdownOf(BoardFooter.WithoutSecrets(cut), isFlowed: false),
+            Signature = MarkdownOf(
+                BoardFooter.WithoutSecrets(content.WithNamesOfPictures(MailLine.Cut(signature, MaxText))),
+                isFlowed: true
+            ),
         };
     }
+
+    private static string MarkdownOf(string text, bool isFlowed) =>
+        MailText.Markdown(Tidy(MailLine.Cut(text, MaxText)), isFlowed).TrimEnd();
 
     /// <summary>Removes what mail programs put into plain text for links and pictures.</summary>
     private static string Tidy(string text) =>

@@ -95,8 +95,8 @@ public sealed class WrittenMailTests
     [InlineData("Hello.", "Green or black?\n\nAnd at what time shall we\nmeet? <https://a.example>", "")]
     [InlineData("Hello.", "> Green or black?\nGreen\n> And at what time shall we meet?\n\n17:00", "Green\n17:00")]
     [InlineData("Hello.", "Green or black? Green.\n\nAnd at what time shall we meet?", "Green or black? Green.")]
-    [InlineData("See my answers below.", "Green or black?\nGreen.", "Green.\nLast words")]
-    [InlineData("Antworten siehe unten.", "Green or black?", "Last words")]
+    [InlineData("See my answers below.", "Green or black?\nGreen.", "Green.")]
+    [InlineData("Antworten siehe unten.", "Green or black?", "")]
     public void Lines_that_were_typed_into_a_quote_without_marks_are_reported(string own, string quoted, string cut)
     {
         const string Footer = "You get this email because you follow it.\nUnsubscribe: https://board.example/mail/unsubscribe?token=SECRET";
@@ -107,8 +107,33 @@ public sealed class WrittenMailTests
         {
             using var mail = Of(body);
             var written = WrittenMail.Of(mail, isReply: true, "Green or black?\n\nAnd at what time shall we meet?");
-            Assert.Equal((own, cut), (written.Markdown, written.Cut));
+            Assert.Equal((own, cut, "Last words"), (written.Markdown, written.Cut, written.Signature));
         }
+    }
+
+    [Theory]
+    [InlineData("Green.\n\nBest\nAnn\n0171 2345678", "0171 2345678")]
+    [InlineData("Green.\n\n--\nmilk\neggs", "milk\neggs")]
+    [InlineData("Green.\n\n-- \n- milk\n- eggs\n\nPS: Soon.", "- milk\n- eggs")]
+    [InlineData("Green.\n\n-- \nAnn\n\nSent from my iPhone", "Ann")]
+    [InlineData("Green.\n\nSent from my iPhone", "")]
+    [InlineData("<p>Green.</p><div class=gmail_signature>Ann<br>Room 12</div>", "Ann\nRoom 12")]
+    public void What_looks_like_a_signature_is_kept_apart(string text, string signature)
+    {
+        var written = Read(text[0] == '<' ? Html(text + Cite) : Plain($"{text}\n\n{Wrote}\n\nQUOTE"));
+        Assert.Equal((signature, ""), (written.Signature, written.Cut));
+    }
+
+    [Theory]
+    [InlineData("Green.\n\n> Tea is a way of life.", "Tea is a way of life.")]
+    [InlineData("Green.\n\n> Green or black?", "")]
+    [InlineData($"Green.\n\n{Wrote}\n\nThe hall is closed on Friday.", "The hall is closed on Friday.")]
+    [InlineData($"Green.\n\n{Wrote}\n> Tea\n> Green or black?\n> With milk.\n>\n> Read and reply", "With milk.")]
+    public void Quoted_lines_that_the_board_has_not_sent_are_reported(string text, string cut)
+    {
+        using var mail = Of(Plain(text));
+        var written = WrittenMail.Of(mail, isReply: true, "Green or black?");
+        Assert.Equal(("Green.", cut), (written.Markdown, written.Cut));
     }
 
     [Fact]

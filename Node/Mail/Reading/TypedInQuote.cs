@@ -2,9 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Connect.Node.Mail;
 
-/// <summary>Finds what a person may have typed into a quote without quote marks, as Outlook writes it. These lines must not be posted:
-/// they can also be from a filter, from a private email, or from a post that its author has edited since.</summary>
-internal static partial class UnmarkedQuote
+/// <summary>Finds what a person may have typed into a quote, or what only looks like one. These lines must not be posted: they can also be
+/// from a filter, from a private email, or from a post that its author has edited since.</summary>
+internal static partial class TypedInQuote
 {
     /// <summary>The lines that are compared.</summary>
     private const int MaxLines = 2000;
@@ -16,21 +16,25 @@ internal static partial class UnmarkedQuote
 
     /// <summary>The lines of the quote that the board has not sent; empty if there are none.</summary>
     /// <param name="subject">The subject without prefixes.</param>
-    /// <param name="sent">The text of the post that is answered; empty if it is not known.</param>
-    public static string AddedTo(string text, string subject, string sent)
+    /// <param name="known">The post that is answered, and the lines of the email that are kept.</param>
+    /// <param name="knowsPost">False if <paramref name="known"/> lacks that post.</param>
+    public static string Of(string text, string subject, string known, bool knowsPost)
     {
         var lines = JoinedLines.Split(text, subject);
-        if (QuoteStart.In(lines, subject).Values.Where(s => !s.HasMarks).MinBy(s => s.Start) is not { } start)
-            return "";
-        var isAnnounced = Announcement().IsMatch(string.Join(' ', lines.Take(start.Start).Select(line => line.Text)));
-        var (quote, title) = (lines[start.End..], LettersOf(MailSubject.WithoutTag(subject)));
+        var starts = QuoteStart.In(lines, subject).Values;
+        var unmarked = starts.Where(s => !s.HasMarks).MinBy(s => s.Start)?.Start ?? lines.Count;
+        var introductions = starts.Where(s => s.Start <= unmarked).SelectMany(s => Enumerable.Range(s.Start, s.End - s.Start)).ToHashSet();
+        var quote = lines.Where((line, i) => (line.Depth > 0 || i >= unmarked) && !introductions.Contains(i)).ToList();
+        var above = lines.Take(unmarked).Where(line => line.Depth == 0);
+        var isAnnounced = Announcement().IsMatch(string.Join(' ', above.Select(line => line.Text)));
+        var title = LettersOf(MailSubject.WithoutTag(subject));
         // Filters put warnings above the title and below the footer.
         var titleAt = quote.FindIndex(line => Begins(title, LettersOf(line.Text)));
-        if (!isAnnounced && (titleAt < 0 || sent.Length == 0))
+        var isOfBoard = quote.Exists(line => BoardFooter.IsPart(line) || Button().IsMatch(line.Text));
+        // Without its title and its post, all of the board's own email would look typed.
+        if (isOfBoard && !isAnnounced && (titleAt < 0 || !knowsPost))
             return "";
-        var added = NotIn([title, .. ReplyLine.In(sent).Select(line => LettersOf(line.Text))], AboveButton(quote[(titleAt + 1)..]));
-        if (isAnnounced && quote.FindLastIndex(BoardFooter.HasLink) is >= 0 and var footer)
-            added.AddRange(ReplyLine.Trimmed(quote[BoardFooter.End(quote, footer)..]).Select(line => line.Text));
+        var added = NotIn([title, .. ReplyLine.In(known).Select(line => LettersOf(line.Text))], AboveButton(quote[(titleAt + 1)..]));
         return string.Join('\n', added);
     }
 
