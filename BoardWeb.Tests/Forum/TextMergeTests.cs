@@ -37,6 +37,27 @@ public sealed class TextMergeTests
     }
 
     [Theory]
+    [InlineData("- [x] blanket/- [ ] tea", "- [ ] a big warm blanket/- [ ] tea", "- [x] a big warm blanket/- [ ] tea")]
+    [InlineData("- [ ] Blankets/- [ ] tea", "- [x] blanket/- [x] tea", "- [x] Blankets/- [x] tea")]
+    [InlineData("- [x] blanket/- [ ] tea", "- [ ] tea/- [ ] cups/- [ ] blanket", "- [ ] tea/- [ ] cups/- [x] blanket")]
+    [InlineData("- [x] red blanket/- [ ] tea", "- [ ] red blanket/- [ ] tea", "- [x] red blanket/- [ ] tea")]
+    public void A_tick_stays_on_a_task_that_the_other_edit_rewords_or_moves(string saved, string own, string merged)
+    {
+        var result = Merge("- [ ] blanket/- [ ] tea", saved, own);
+        Assert.Equal((true, merged), (result.IsClean, result.Text.ReplaceLineEndings("/")));
+    }
+
+    [Theory]
+    [InlineData("- [ ] blanket", "- [x] blanket", "- [ ] rug", "- [x] rug")]
+    [InlineData("- [x] blanket", "- [ ] blanket", "- [x] rug", "- [ ] rug")]
+    [InlineData("- [ ] blanket", "- [x] blanket: Ann", "- [ ] red blanket", "- [x] red blanket")]
+    public void In_a_conflict_about_its_words_a_task_has_the_changed_box(string original, string saved, string own, string text)
+    {
+        var result = Merge(original, saved, own);
+        Assert.Equal((false, text), (result.IsClean, result.Text));
+    }
+
+    [Theory]
     [InlineData("a/b/c", "A/x/c", "a/y/C", "A/y/C", "x", "y")]
     [InlineData("a/b/c", "a/c", "a/b!/c/d", "a/b!/c/d", null, "b!")]
     [InlineData("a/b/c", "a/b!/c/d", "a/c", "a/c/d", "b!", null)]

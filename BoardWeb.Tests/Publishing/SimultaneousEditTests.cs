@@ -31,6 +31,22 @@ public sealed class SimultaneousEditTests(MariaDbStage ring)
         await ben.RefusedAsync(409, $"PUT posts/{post}", new { body = "- soup:\n- cake:\n- tea:\n- gin:", version = post });
     }
 
+    [Theory, InlineData("picnic blanket"), InlineData("rug")]
+    public async Task A_tick_survives_the_rewording_of_its_line(string words)
+    {
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var post = await SharedAsync(ann, "- [ ] blanket\n- [ ] tea");
+        await ann.Browser.GoAsync($"/p/{post}");
+        await ben.CallAsync($"PUT posts/{post}", new { body = "- [x] blanket\n- [ ] tea" });
+
+        var page = await ann.Browser.SendAsync("#edit", ("Body", $"- [ ] {words}\r\n- [ ] tea"));
+        if (words == "rug")
+            await ann.Browser.SendAsync("#edit:has(#conflict)", ("Body", TypedIn(page)));
+
+        Assert.Equal($"- [x] {words}\n- [ ] tea", await TextAsync(ann, post));
+    }
+
     [Theory, InlineData("Cake: pear", 1), InlineData("Cake: plum and pear", 0)]
     public async Task People_are_told_if_their_words_are_dropped_after_a_conflict(string saved, int notices)
     {

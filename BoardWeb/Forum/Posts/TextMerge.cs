@@ -46,6 +46,7 @@ public sealed partial class TextMerge
     /// result has the saved line.</param>
     public static MergedText Of(string original, string saved, string own, bool isHidden = false)
     {
+        (original, saved, own) = WithTicksOfBoth(original, saved, own);
         var (before, theirs, ours) = (LinesOf(original), LinesOf(saved), LinesOf(own));
         if (ours.SequenceEqual(theirs))
             return new(saved, []);
@@ -73,6 +74,25 @@ public sealed partial class TextMerge
     {
         var kept = WordsOf(TaskLines.Unticked(after)).ToLookup(word => word);
         return WordsOf(TaskLines.Unticked(before)).CountBy(word => word).Where(w => w.Value > kept[w.Key].Count()).Select(w => w.Key);
+    }
+
+    /// <summary>Gives all three texts the boxes that either edit has changed, so that only words are left to merge. If a task has got
+    /// quite other words, the original keeps its box. That is a conflict, so the editor checks whether the tick still fits.</summary>
+    private static (string Original, string Saved, string Own) WithTicksOfBoth(string original, string saved, string own)
+    {
+        var (tasks, theirs, ours) = (TaskLines.In(original), TaskLines.In(saved), TaskLines.In(own));
+        foreach (var (task, their, our) in tasks.Zip(PlacesIn(theirs), PlacesIn(ours)))
+        {
+            if (their < 0 || our < 0 || theirs[their].IsDone == ours[our].IsDone)
+                continue;
+            saved = theirs[their].SetIn(saved, !task.IsDone);
+            own = ours[our].SetIn(own, !task.IsDone);
+            if (TaskPlaces.IsRewording(theirs[their].Label, ours[our].Label))
+                original = task.SetIn(original, !task.IsDone);
+        }
+        return (original, saved, own);
+
+        int[] PlacesIn(List<TaskLine> edited) => TaskPlaces.Of(tasks, edited, (_, _) => true, MaxLines);
     }
 
     /// <summary>Without the empty end of a text, which two people who append would both replace.</summary>
