@@ -89,6 +89,27 @@ public sealed class PostMovingTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(["changed there"], (await PostsAsync(ann, again)).Select(p => Text(p, "body")));
     }
 
+    [Fact]
+    public async Task Posts_that_are_moved_to_a_merged_topic_go_where_its_address_leads_unless_they_come_from_there()
+    {
+        using var admin = mariaDb.Admin(mariaDb.A);
+        var (a, b) = (await mariaDb.TopicAsync("A", "in a"), await mariaDb.TopicAsync("B", "in b"));
+        var (c, d) = (await mariaDb.TopicAsync("C", "in c"), await mariaDb.TopicAsync("D", "in d"));
+        Assert.Equal(a, await MergeAsync(b, a));
+        Assert.Equal(a, await MergeAsync(c, b));
+        Assert.Equal(["in a", "in b", "in c"], (await PostsAsync(admin, a)).Select(p => Text(p, "body")));
+        using var reader = new PlainBrowser(mariaDb.A.Url);
+        await reader.GoAsync($"/t/{b}");
+        Assert.StartsWith($"/t/{a}", reader.Path, StringComparison.Ordinal);
+
+        Assert.Equal(d, await MergeAsync(a, d));
+        Assert.Equal(d, await MergeAsync(await mariaDb.TopicAsync("E", "in e"), b));
+        Assert.Equal(b, await MergeAsync(d, b));
+
+        async Task<Guid> MergeAsync(Guid from, Guid to) =>
+            (await JsonAsync(await MoveAsync(admin, from, null, to, null))).GetProperty("topic").GetGuid();
+    }
+
     /// <summary>Two moderators move the same post on two sides of a partition.</summary>
     [Fact]
     public async Task A_post_that_was_moved_to_two_topics_at_the_same_time_is_in_one_of_them()

@@ -15,7 +15,7 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Where posts are moved.</summary>
-/// <param name="Topic">An existing topic; null for a new one.</param>
+/// <param name="Topic">An existing topic; null for a new one. A merged topic stands for the one that has its posts.</param>
 /// <param name="Title">The title of the new topic.</param>
 /// <param name="Channel">The channel of the new topic.</param>
 /// <param name="AllowMoreReaders">If false, a new topic keeps the audience of the posts, and a topic with more readers is refused. For
@@ -24,6 +24,9 @@ public sealed record MoveTarget(Guid? Topic, string? Title = null, Guid? Channel
 {
     /// <summary>A rewind takes the posts back, and held ones are as they were in that topic. So its moderators learn nothing new.</summary>
     internal bool IsReturn { get; init; }
+
+    /// <summary>The posts go to this very topic, also if it was merged since.</summary>
+    internal bool IsUndo { get; init; }
 }
 
 /// <summary>The result of a move.</summary>
@@ -67,6 +70,8 @@ public sealed class PostMoving(
         if (!viewer.May(Right.MovePosts, from))
             return Refused(StatusCodes.Status403Forbidden, ("", T["OnlyModeratorsMovePosts"]));
         var target = to.Topic is { } known ? await topics.FindAsync(known, user, cancel) : null;
+        if (target is not null && !to.IsUndo)
+            target = await AfterMergesAsync(target, from, user, cancel);
         var channel = (target?.Channel ?? to.Channel) is { } wanted ? await channels.FindAsync(wanted, user, cancel) : null;
         if (
             Refusal.OfFields(
@@ -169,6 +174,13 @@ public sealed class PostMoving(
         await MoveAsync(user, AsShown(topic), [id], new(into), null, cancel);
         return await places.FindMovedAsync(id, cancel) ?? id;
     }
+
+    /// <summary>The topic to which the address of the target leads; null if the user does not get it. If that way passes the topic that
+    /// the posts leave, they return to the target itself.</summary>
+    private async Task<TopicView?> AfterMergesAsync(TopicView target, TopicView from, ClaimsPrincipal user, CancellationToken cancel) =>
+        await places.FindMergesAsync(target.Id, cancel) is [.., var last] merges && !merges.Contains(from.Id)
+            ? await topics.FindAsync(last, user, cancel)
+            : target;
 
     /// <summary>The chosen posts that can be moved, in the order of the topic; at most one more than <see cref="MaxPosts"/>.</summary>
     private async Task<List<PostView>> FindAsync(

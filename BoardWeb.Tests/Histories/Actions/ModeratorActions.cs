@@ -138,8 +138,8 @@ internal static class ModeratorActions
         var post = s.Any<Post>(CanMove);
         var to = post.FormerTopics is [.., var former] ? s.Touch(former) : s.Any<Topic>(t => t.Channel is not null && t != post.Topic);
         var call = s.Either($"POST /api/v1/topics/{post.Topic.Id}/move", $"POST /t/{post.Topic.Id}/move");
-        await s.SendAsync(s.Moderator(), call, ("posts", new[] { post.Id }), ("to", to.Id), ("allowMoreReaders", true));
-        await Moved(s, [post], to);
+        var answer = await s.SendAsync(s.Moderator(), call, ("posts", new[] { post.Id }), ("to", to.Id), ("allowMoreReaders", true));
+        await Moved(s, [post], Reached(s, to, answer));
     }
 
     [Action(2)]
@@ -147,8 +147,8 @@ internal static class ModeratorActions
     {
         var from = s.Any<Post>(CanMove).Topic;
         var to = s.Any<Topic>(t => t.Channel is not null && t != from);
-        await s.SendAsync(s.Moderator(), $"POST /api/v1/topics/{from.Id}/move", ("to", to.Id), ("allowMoreReaders", true));
-        await Moved(s, Left(), to);
+        var answer = await s.SendAsync(s.Moderator(), $"POST /api/v1/topics/{from.Id}/move", ("to", to.Id), ("allowMoreReaders", true));
+        await Moved(s, Left(), Reached(s, to, answer));
         from.IsMerged = true;
         if (!from.IsHidden)
             from.KeepsPostFor = reader => Left().Exists(p => !p.IsHeld || p.Author == reader);
@@ -184,6 +184,10 @@ internal static class ModeratorActions
         await s.SendAsync(s.Moderator(), call, ("reason", "checked"));
         return call.Format.Contains("reject");
     }
+
+    /// <summary>Posts that are moved to a merged topic can go where its address leads.</summary>
+    private static Topic Reached(Scene s, Topic named, Answer move) =>
+        named.IsMerged ? s.Touch(s.All<Topic>(t => t.Id == (move.Status == 302 ? move.Id : move["topic"])).Single()) : named;
 
     private static async Task Moved(Scene s, List<Post> posts, Topic to)
     {

@@ -131,7 +131,7 @@ internal sealed class MoveUndoing(
     {
         if (await topics.FindAsync(from, work.User, CancellationToken.None) is not { } topic)
             return Refusal.NotFound(T["TopicNotFound"]);
-        var target = new MoveTarget(to, AllowMoreReaders: work.IsAllowed) { IsReturn = isReturn };
+        var target = new MoveTarget(to, AllowMoreReaders: work.IsAllowed) { IsReturn = isReturn, IsUndo = true };
         var moved = await moving.MoveAsync(work.User, topic, chosen, target, work.Reason, CancellationToken.None);
         return moved.Refusal is { } refusal ? refusal : moved.Write;
     }
