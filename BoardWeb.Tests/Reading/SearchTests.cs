@@ -387,6 +387,27 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
+    [Fact]
+    public async Task A_search_uses_thirty_words_and_names_those_that_it_leaves_out()
+    {
+        string[] words = [.. Enumerable.Range(0, SearchQuery.MaxTerms).Select(_ => Word())];
+        await mariaDb.TopicAsync("Many words", string.Join(' ', words));
+        await IndexAsync(mariaDb.A);
+        using var admin = mariaDb.Admin(mariaDb.A);
+        using var reader = new PlainBrowser(mariaDb.A.Url);
+        Assert.Empty(await SearchAsync(admin, string.Join(' ', words[..16].Append("absentword"))));
+        Assert.Null((await reader.GoAsync($"/search?q=the+{string.Join('+', words)}")).QuerySelector("#left-out"));
+
+        var tooMany = $"search?q={string.Join('+', words)}+surplus+further";
+        var notice = (await reader.GoAsync($"/{tooMany}")).QuerySelector("#left-out")!.TextContent;
+        Assert.EndsWith(": surplus, further", notice, StringComparison.Ordinal);
+        foreach (var match in (string[])["all", "some"])
+        {
+            var found = await admin.GetFromJsonAsync<JsonElement>($"/api/v1/{tooMany}&match={match}");
+            Assert.Equal(["surplus", "further"], found.GetProperty("leftOut").EnumerateArray().Select(word => word.GetString()));
+        }
+    }
+
     private static string Word() => $"w{Guid.NewGuid():N}"[..16];
 
     private static async Task<Guid> PostAsync(HttpClient http, Guid topic, string body) =>

@@ -187,6 +187,7 @@ public static class ApiEndpoints
                 Names = named,
                 Partial = isBest ? found.IsPartial : null,
                 Corrections = isQuestion ? found.Corrections : null,
+                LeftOut = found.LeftOutWith(others.Count > 0 || kind is { Length: > 0 } ? query : null) is [_, ..] surplus ? surplus : null,
             }
         );
     }

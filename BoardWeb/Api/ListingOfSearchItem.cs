@@ -20,4 +20,8 @@ public sealed record ListingOfSearchItem(IReadOnlyList<SearchItem> Items, string
     /// <summary>With <c>match=some</c>: the words that find nothing, each with those that were searched for too.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Correction>? Corrections { get; init; }
+
+    /// <summary>If the search has too many words: those that were not used.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? LeftOut { get; init; }
 }

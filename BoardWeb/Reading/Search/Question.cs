@@ -6,8 +6,8 @@ namespace Connect.BoardWeb.Reading.Search;
 /// <summary>Reads a search as people type a question or paste an error message: only its meaningful words count.</summary>
 public static class Question
 {
-    /// <summary>The maximum number of wanted terms, and of unwanted ones. A ranking has one bit for each wanted one.</summary>
-    private const int MaxTerms = 30;
+    /// <summary>The maximum number of wanted terms, and of unwanted ones.</summary>
+    private const int MaxTerms = SearchQuery.MaxTerms;
 
     /// <summary>Of common words, and of one or two letters with a star, only so many count. Each is in nearly all posts.</summary>
     private const int MaxFrequent = 4;
@@ -20,19 +20,30 @@ public static class Question
 
     /// <summary>The query without its common words, unless it has no others.</summary>
     /// <param name="matchesSome">Results can lack words. Otherwise a post needs all of them.</param>
-    public static SearchQuery Of(SearchQuery query, bool matchesSome, bool mendsTypos) =>
-        query with
+    public static SearchQuery Of(SearchQuery query, bool matchesSome, bool mendsTypos)
+    {
+        var typed = query.Typed.ToLookup(each => each.IsUnwanted, each => each.Term);
+        var (wanted, surplus) = MeaningfulTerms(query, matchesSome);
+        if (wanted.Count == 0)
+            (wanted, surplus) = ([.. typed[false].Take(Most(matchesSome))], [.. typed[false].Skip(Most(matchesSome))]);
+        return query with
         {
-            Wanted = MeaningfulTerms(query, matchesSome) is [_, ..] terms ? terms : [.. query.Wanted.Take(Most(matchesSome))],
-            Unwanted = [.. query.Typed.Where(each => each.IsUnwanted).Select(each => each.Term).Take(MaxTerms)],
+            Wanted = wanted,
+            Unwanted = [.. typed[true].Take(MaxTerms)],
+            LeftOut = [.. surplus.Concat(typed[true].Skip(MaxTerms)).Select(term => term.Text)],
             MatchesSome = matchesSome,
             MendsTypos = mendsTypos,
         };
+    }
 
     /// <summary>In the typed order. If there are too many, phrases in quotes stay.</summary>
     /// <param name="isOwnLanguage">It is written in the reader's language, unless its words tell another. In some other language, "plant"
     /// is a form of "plan".</param>
-    internal static List<SearchTerm> MeaningfulTerms(SearchQuery query, bool splits, bool isOwnLanguage = false)
+    internal static (List<SearchTerm> Used, List<SearchTerm> Surplus) MeaningfulTerms(
+        SearchQuery query,
+        bool splits,
+        bool isOwnLanguage = false
+    )
     {
         var typed = query.Typed.Where(each => !each.IsUnwanted).Select(each => each.Term).ToList();
         var common = new CommonWords([.. typed.SelectMany(term => term.Words)], LanguageTag.LanguageOf(Language.Current));
@@ -44,7 +55,11 @@ public static class Question
             .Where(term => term.IsExact || term.IsBeginning || !term.Words.All(common.Contains))
             .DistinctBy(term => (string.Join(' ', term.Words), term.IsExact, term.IsBeginning))
             .Select(term => term.Forms is null ? term : term with { Forms = new(term.Words[0], languages) });
-        return [.. terms.Index().OrderByDescending(term => term.Item.IsExact).Take(MaxTerms).OrderBy(t => t.Index).Select(t => t.Item)];
+        var ranked = terms.Index().OrderByDescending(term => term.Item.IsExact).ToList();
+        return (
+            [.. ranked.Take(MaxTerms).OrderBy(term => term.Index).Select(term => term.Item)],
+            [.. surplus, .. ranked.Skip(MaxTerms).Select(term => term.Item)]
+        );
     }
 
     /// <summary>If a post needs all terms, none of them can be left out.</summary>

@@ -37,8 +37,8 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
     /// <summary>The maximum length in characters: enough for an error message.</summary>
     public const int MaxLength = 1000;
 
-    /// <summary>The maximum number of words and phrases. Further ones are ignored, except in a <see cref="Question"/>.</summary>
-    public const int MaxTerms = 16;
+    /// <summary>The maximum number of words and phrases. A ranking has one bit for each.</summary>
+    public const int MaxTerms = 30;
 
     /// <summary>Phones write these instead of straight quotes.</summary>
     private const string CurlyQuotes = "“”„«»";
@@ -54,6 +54,9 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
 
     /// <summary>The text in which the excluded words are wanted.</summary>
     public string TextWithoutDashes { get; private init; } = "";
+
+    /// <summary>The words and phrases that were too many, as they were typed.</summary>
+    public IReadOnlyList<string> LeftOut { get; init; } = [];
 
     /// <summary>All typed terms, also those beyond <see cref="MaxTerms"/>.</summary>
     internal IReadOnlyList<(SearchTerm Term, bool IsUnwanted)> Typed { get; private init; } = [];
@@ -98,6 +101,7 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
                 {
                     Text = text,
                     Typed = terms,
+                    LeftOut = [.. terms.Skip(MaxTerms).Select(each => each.Term.Text)],
                     TextWithoutDashes = withoutDashes,
                 },
                 null

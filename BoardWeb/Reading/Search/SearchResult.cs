@@ -53,6 +53,10 @@ public sealed record SearchResult(IReadOnlyList<SearchHit> Hits, Guid? Next, str
     public IReadOnlyList<Correction> Corrections =>
         [.. Query.Wanted.Where(term => term.Corrections.Count > 0).Select(term => new Correction(NameOf(term), term.Corrections))];
 
+    /// <summary>The words that were too many for these results, or for those that are no posts.</summary>
+    /// <param name="ofOthers">The query that has found such results; null if there are none.</param>
+    public IReadOnlyList<string> LeftOutWith(SearchQuery? ofOthers) => [.. Query.LeftOut.Union(ofOthers?.LeftOut ?? [])];
+
     /// <summary>The words that the topic of a result lacks, as they were typed.</summary>
     public IReadOnlyList<string> MissingIn(SearchHit hit) =>
         [.. Query.Wanted.Where((_, i) => (hit.Missing & (1u << i)) != 0).Select(NameOf)];

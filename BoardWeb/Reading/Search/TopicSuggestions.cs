@@ -63,7 +63,7 @@ public sealed class TopicSuggestions(
         // In a title, quotes, dashes, stars and colons mean nothing.
         var words = string.Concat(title.Select(sign => SearchQuery.IsSyntax(sign) ? ' ' : sign));
         var typed = SearchQuery.Parse(words).Query ?? SearchQuery.Everything;
-        if (Question.MeaningfulTerms(typed, splits: true, isOwnLanguage: true) is not [_, ..] terms)
+        if (Question.MeaningfulTerms(typed, splits: true, isOwnLanguage: true).Used is not [_, ..] terms)
             return [];
         var query = typed with { Wanted = terms, MatchesSome = true };
         var best = (await ranked.FindAsync(query, SearchScope.Everything, null, MaxSimilar, user, cancel)).Hits;
