@@ -160,6 +160,27 @@ public sealed class GalleryTests(MariaDbStage ring, MySqlStage mysql)
         await JsonAsync(gallery.UploadAsync(gallery.Admin, "dog", Photo()));
     }
 
+    [Theory, InlineData("#delete"), InlineData("#erase")]
+    public async Task An_open_page_does_not_destroy_a_later_picture_with_its_key(string form)
+    {
+        using var gallery = await CreateAsync(ring, "gallery");
+        await JsonAsync(gallery.UploadAsync(gallery.Member, "IMG_0003", Photo()));
+        using var stale = await gallery.AdministratorAsync();
+        using var other = await gallery.AdministratorAsync();
+        await stale.GoAsync($"/c/{gallery.Slug}/pictures/IMG_0003");
+        await other.GoAsync(stale.Path);
+        await other.SendAsync("#delete");
+        await JsonAsync(gallery.UploadAsync(gallery.Member, "IMG_0003", Photo(48)));
+        var later = await gallery.FileAsync("IMG_0003");
+
+        var page = await stale.SendAsync(form, ("reason", "a law"));
+
+        Assert.Equal(HttpStatusCode.Conflict, stale.Status);
+        Assert.Contains("nothing was removed", page.Body!.TextContent, StringComparison.Ordinal);
+        await gallery.ContentAsync(gallery.Member, "IMG_0003");
+        await gallery.AssertErasedAsync(false, later);
+    }
+
     [Fact]
     public async Task A_repeated_upload_stores_nothing_again_and_an_administrator_can_erase_it()
     {

@@ -151,6 +151,21 @@ public abstract class BoardPage : PageModel
         return Partial("/Pages/Shared/_Question.cshtml", question);
     }
 
+    /// <summary>True if the form was made for another version, so it would destroy something that its sender has not seen.</summary>
+    protected bool IsOutdated(string version) =>
+        Request.HasFormContentType && Request.Form.TryGetValue(Question.Shown, out var shown) && shown != version;
+
+    /// <summary>The question, unless the form has confirmed it for this <see cref="Question.Version"/>; then null.</summary>
+    protected PartialViewResult? AskUnlessConfirmed(Question question) =>
+        IsConfirmed && !IsOutdated(question.Version ?? "") ? null : Ask(question);
+
+    /// <summary>The error page for a form that was made for another version.</summary>
+    protected StatusCodeResult Outdated()
+    {
+        HttpContext.Items[ErrorResponses.ReasonKey] = T["ChangedSinceShown"];
+        return StatusCode(StatusCodes.Status409Conflict);
+    }
+
     /// <summary>
     /// The idempotency key of a form. It depends on the content, so a double click posts once, but a changed text is another post.
     /// </summary>

@@ -83,6 +83,7 @@ public sealed class ErrorModel(IWriteState writes) : PageModel
             403 when IsForMembersOnly => (T["MembersOnlyTitle"], User.WhyBarred(Right.Contribute) ?? T["MembersOnly"]),
             403 => (T["Error403"], T["Error403Advice"]),
             404 => (T["Error404"], T["Error404Advice"]),
+            409 => (T["Error409"], T["Error409Advice"]),
             413 => (T["Error413"], T["Error413Advice"]),
             429 => (T["Error429"], T["Error429Advice", Response.Headers.RetryAfter.ToString()]),
             503 when Cause is NotArrivedException => (T["ErrorNotArrived"], T["ErrorNotArrivedAdvice"]),

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Connect.BoardWeb.Tests.Histories.Acting.Rules;
 
 namespace Connect.BoardWeb.Tests.Histories.Acting;
@@ -88,6 +89,7 @@ internal static class Things
         {
             "" => row[Kinds[kind].Column],
             "place" => state.Rows.Find("channel", place)?["slug"] ?? place,
+            "file" => $"{(row["body"] is ['{', ..] body ? JsonNode.Parse(body)!["file"] : null)}",
             "person" => state.NameOf(row["account_id"]),
             "visibility" => state.Rows.Decided(row["subject_id"], "group-visibility"),
             _ => row[column],

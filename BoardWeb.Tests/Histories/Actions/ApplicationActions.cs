@@ -94,7 +94,8 @@ internal static class ApplicationActions
         var picture = s.AnyItem("picture");
         var (slug, key) = (picture.Place, picture.Id);
         var call = s.Either($"POST /c/{slug}/pictures/{key}", $"POST /c/{slug}/pictures/{key}?handler=erase");
-        await s.SendAsync(s.Administrator, call, ("reason", "private"));
+        var file = (await s.GetAsync(s.Administrator, $"/c/{slug}/pictures/{key}")).Find(@"\?file=([0-9a-f-]{36})");
+        await s.SendAsync(s.Administrator, call, ("file", file), ("reason", "private"));
         picture.IsRemoved = true;
     }
 

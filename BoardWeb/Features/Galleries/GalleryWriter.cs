@@ -80,20 +80,18 @@ public sealed class GalleryWriter(
         return result is null ? Taken : result;
     }
 
-    /// <summary>Deletes the picture with this key, if there is one.</summary>
-    public async Task<Outcome> DeleteAsync(ClaimsPrincipal user, ChannelView gallery, string key, CancellationToken cancel)
+    /// <summary>Deletes the picture with this key, if there is one. Null if the key has another picture now.</summary>
+    /// <param name="file">The file that the user has seen under the key.</param>
+    public async Task<Outcome?> DeleteAsync(ClaimsPrincipal user, ChannelView gallery, string key, Guid file, CancellationToken cancel)
     {
         if (ContributionRules.WhyFrozen(user, gallery) is { } closed)
             return closed;
         if (await pictures.DocumentAsync(gallery, key, cancel) is not { } taken)
             return await writes.WriteAsync(Write.Nothing);
-        var erased =
-            MayChange(taken.Author, user)
-            && await pictures.ShownAsync(gallery, taken, cancel) is { } old
-            && await erasure.IsLastUseAsync(old, cancel)
-                ? old
-                : null;
-        var change = ChangeOf(user, gallery, taken.Key, null);
+        if (!MayChange(taken.Author, user))
+            return Refusal.Forbidden(T["OnlyAuthorAndModerators"]);
+        var erased = await pictures.ShownAsync(gallery, taken, cancel) is { } old && await erasure.IsLastUseAsync(old, cancel) ? old : null;
+        var change = RemovalOf(user, gallery, taken.Key, file);
         var result = await WriteAsync(
             change,
             gallery,
@@ -101,22 +99,21 @@ public sealed class GalleryWriter(
             next => erased is null ? [] : PictureErasure.Rows(next, erased.File.Id, change.Author),
             cancel
         );
-        return result is null ? Refusal.Forbidden(T["OnlyAuthorAndModerators"]) : result;
+        return result is null ? null : (Outcome?)result;
     }
 
     /// <summary>Deletes a picture, and makes the daemons erase all versions of its file, also if it is used elsewhere. The caller has
-    /// checked that the user is an administrator.</summary>
-    public async Task<WriteResult> EraseAsync(ClaimsPrincipal administrator, Picture picture, string reason, CancellationToken cancel)
+    /// checked that the user is an administrator. Null if the key has another picture now.</summary>
+    public Task<WriteResult?> EraseAsync(ClaimsPrincipal administrator, Picture picture, string reason, CancellationToken cancel)
     {
-        var change = ChangeOf(administrator, picture.Gallery, picture.Key, null);
-        var result = await WriteAsync(
+        var change = RemovalOf(administrator, picture.Gallery, picture.Key, picture.File.Id);
+        return WriteAsync(
             change,
             picture.Gallery,
             picture,
             next => PostErasure.OfFile(next, picture.File.Id, change.Author, reason),
             cancel
         );
-        return result!;
     }
 
     /// <summary>Deletes all pictures of all galleries. The caller has checked that the user is an administrator.</summary>
@@ -194,6 +191,13 @@ public sealed class GalleryWriter(
         new(PictureEntry.CollectionOf(gallery), key, Identity.AccountOf(user)!.Value, entry)
         {
             If = current => current is null || MayChange(current.Author, user),
+        };
+
+    /// <summary>A key can be used again, so a removal holds only for one file.</summary>
+    private static DocumentChange RemovalOf(ClaimsPrincipal user, ChannelView gallery, string key, Guid file) =>
+        ChangeOf(user, gallery, key, null) with
+        {
+            If = current => current is null || (current.As<PictureEntry>()?.File == file && MayChange(current.Author, user)),
         };
 
     /// <summary>An upload does not fail because the first search for other uses is still running. The old file then stays.</summary>

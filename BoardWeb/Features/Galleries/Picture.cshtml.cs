@@ -40,21 +40,33 @@ public sealed class PictureModel(
         return Page();
     }
 
-    public async Task<IActionResult> OnPostAsync(string slug, [FromRoute] string key, CancellationToken cancel)
+    /// <param name="file">The file that the page has shown.</param>
+    public async Task<IActionResult> OnPostAsync(string slug, [FromRoute] string key, Guid file, CancellationToken cancel)
     {
         if (await channels.FindAsync(GalleriesFeature.Kind, slug, User, cancel) is not { } gallery)
             return NotFound();
-        return WrittenOrErrorPage(gallery.KindAddress!, await writer.DeleteAsync(User, gallery, key, cancel));
+        return await writer.DeleteAsync(User, gallery, key, file, cancel) is { } outcome
+            ? WrittenOrErrorPage(gallery.KindAddress!, outcome)
+            : Outdated();
     }
 
-    public async Task<IActionResult> OnPostEraseAsync(string slug, [FromRoute] string key, string? reason, CancellationToken cancel)
+    /// <param name="file">The file that the page has shown.</param>
+    public async Task<IActionResult> OnPostEraseAsync(
+        string slug,
+        [FromRoute] string key,
+        Guid file,
+        string? reason,
+        CancellationToken cancel
+    )
     {
         if (!User.May(Right.Erase))
             return Refused();
         if (await OnGetAsync(slug, key, cancel) is NotFoundResult missing)
             return missing;
-        return PostErasure.ReasonFault(reason) is { } fault
-            ? Refused(fault)
-            : Written(Picture.Gallery.KindAddress!, await writer.EraseAsync(User, Picture, reason!, cancel));
+        if (PostErasure.ReasonFault(reason) is { } fault)
+            return Refused(fault);
+        return Picture.File.Id == file && await writer.EraseAsync(User, Picture, reason!, cancel) is { } result
+            ? Written(Picture.Gallery.KindAddress!, result)
+            : Outdated();
     }
 }

@@ -110,6 +110,8 @@ public sealed class PersonModel(
     {
         if (Panel is not { MayBan: true })
             return Refused();
+        if (avatars.AddressOf(Person.Id) is { } picture && IsOutdated(picture))
+            return Outdated();
         return PostRules.Reason(Reason) is { } fault
             ? Refused(fault)
             : Written(Here, await avatarStorage.RemoveAsync(User, Person.Id, Reason));

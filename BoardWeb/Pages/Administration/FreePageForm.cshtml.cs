@@ -39,6 +39,9 @@ public sealed class FreePageFormModel(AppearanceEditing editing, AppearanceTexts
     [BindProperty]
     public bool InFooter { get; set; }
 
+    /// <summary>The id of the text that the form overwrites; null for a new page.</summary>
+    public Guid? Version { get; private set; }
+
     public static string Words(PageReaders readers) =>
         readers switch
         {
@@ -54,6 +57,7 @@ public sealed class FreePageFormModel(AppearanceEditing editing, AppearanceTexts
         if ((await editing.CurrentAsync(cancel)).PageAt(of) is { } found)
         {
             Replaces = Slug = found.Slug;
+            Version = found.Text;
             Title = found.Title;
             Readers = found.Readers;
             InFooter = found.IsInFooter;
@@ -69,6 +73,13 @@ public sealed class FreePageFormModel(AppearanceEditing editing, AppearanceTexts
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
+        var replaced = (await editing.CurrentAsync(cancel)).PageAt(Replaces);
+        var saved = replaced is null ? null : await texts.FindAsync(replaced.Text, cancel);
+        Body = TypedNumbers.Keep(Body, saved);
+        Version = replaced?.Text;
+        // A form that is sent twice finds its own text.
+        if (replaced is not null && IsOutdated($"{Version}") && saved != Body?.ReplaceLineEndings("\n").TrimEnd())
+            return Refused(new Refusal(StatusCodes.Status409Conflict, [(nameof(Body), T["FreePage.Changed", replaced.Address])]));
         if (!ModelState.IsValid)
             return FormWithErrors();
         var title = Title?.Trim() ?? "";
@@ -76,8 +87,6 @@ public sealed class FreePageFormModel(AppearanceEditing editing, AppearanceTexts
             ? TitleSlug.Of(title)
             : Slug.Trim().ToLowerInvariant().Replace(FreePage.Folder, "", StringComparison.Ordinal).Trim('/');
         var wanted = new FreePage(slug, title, Readers, InFooter, Guid.Empty);
-        var replaced = (await editing.CurrentAsync(cancel)).PageAt(Replaces);
-        Body = TypedNumbers.Keep(Body, replaced is null ? null : await texts.FindAsync(replaced.Text, cancel));
         return Written(wanted.Address, await editing.SetPageAsync(User, wanted, Body, Replaces, AllowMoreReaders, cancel));
     }
 }

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Publishing;
 using Microsoft.AspNetCore.Mvc;
 
@@ -14,8 +15,8 @@ public sealed class FreePagesModel(AppearanceEditing editing) : BoardPage
     public async Task<IActionResult> OnPostDeleteAsync(string? slug, CancellationToken cancel)
     {
         var found = Look.PageAt(slug);
-        if (found is not null && !IsConfirmed)
-            return Ask(new(T["FreePage.DeleteTitle", found.Title], T["FreePage.DeleteEffect", found.Address], T["FreePage.Delete"]));
+        if (found is not null && AskUnlessConfirmed(QuestionOf(found)) is { } question)
+            return question;
         return Written("/admin/pages", await editing.DeletePageAsync(User, found, cancel));
     }
 
@@ -24,4 +25,10 @@ public sealed class FreePagesModel(AppearanceEditing editing) : BoardPage
         Look = await editing.CurrentAsync(cancel);
         return true;
     }
+
+    private static Question QuestionOf(FreePage page) =>
+        new(T["FreePage.DeleteTitle", page.Title], T["FreePage.DeleteEffect", page.Address], T["FreePage.Delete"])
+        {
+            Version = $"{page.Text}",
+        };
 }

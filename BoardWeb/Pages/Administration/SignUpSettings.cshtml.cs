@@ -55,8 +55,8 @@ public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWr
     {
         await ReadSettingsAsync(cancel);
         var (asked, text) = (Current.Entry.OwnQuestions, Text?.Trim() ?? "");
-        // Somebody else can have removed the question. Then it is added again.
-        Key = asked.Find(question => question.Key == Key)?.Key;
+        // Somebody else can have removed the question, and given its key to another one. Then it is added again.
+        Key = asked.Find(question => question.Key == Key && !IsOutdated(question.Text))?.Key;
         var key = Key ?? asked.Find(question => question.Text == text)?.Key ?? FreeKey([.. asked.Select(question => question.Key)]);
         AddError(nameof(Text), OwnQuestion.Fault(text) ?? (key is null ? T["Entry.TooManyQuestions", OwnQuestion.Keys.Count] : null));
         if (!ModelState.IsValid)
@@ -68,8 +68,9 @@ public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWr
     public async Task<IActionResult> OnPostRemoveAsync(CancellationToken cancel)
     {
         await ReadSettingsAsync(cancel);
-        var isAsked = Current.Entry.OwnQuestions.Exists(question => question.Key == Key);
-        return await SaveAsync(isAsked ? [ChangeOf(OwnQuestion.PropertyPrefix + Key, "")] : [], cancel);
+        if (Current.Entry.OwnQuestions.Find(question => question.Key == Key) is not { } asked)
+            return await SaveAsync([], cancel);
+        return IsOutdated(asked.Text) ? Outdated() : await SaveAsync([ChangeOf(OwnQuestion.PropertyPrefix + Key, "")], cancel);
     }
 
     /// <summary>A key after the used ones if there is one, so that a new question comes last.</summary>
