@@ -276,6 +276,22 @@ public sealed class TagTests(MariaDbStage ring, MySqlStage mysql)
         Task<SearchResult> FindAsync(Guid? before) => search.FindAsync(query, scope, before, 1, Identity.Guest, default);
     }
 
+    [Fact]
+    public async Task The_page_asks_before_it_takes_a_tag_off_all_topics()
+    {
+        using var mona = await Reader.NewAsync(ring, "moderator");
+        var topic = await OpenAsync(mona, "general", _x);
+        var form = (await mona.Browser.GoAsync($"/tag/{_x}")).Forms["change"]!;
+        form.SetAttribute("action", form.QuerySelector("[formaction]")!.GetAttribute("formaction"));
+
+        var question = await mona.Browser.SendFormAsync(form);
+        Assert.Contains($"1 topic loses the tag “{_x}”", question.QuerySelector("#confirm")!.TextContent, StringComparison.Ordinal);
+        Assert.Equal([_x], await TagsAsync(mona, topic));
+
+        await mona.Browser.SendAsync("#confirm", ("Confirmed", "true"));
+        Assert.Empty(await ListAsync(mona));
+    }
+
     private static async Task<Guid> OpenAsync(Reader by, string channel, params string[] tags) =>
         (Guid)
             (

@@ -55,7 +55,12 @@ internal static class EventActions
     public static async Task RemoveEvent(Scene s)
     {
         var meeting = AnyMeeting(s);
-        await s.SendAsync(Editor(s, meeting.Post), $"POST /p/{meeting.Post.Id}/event/edit?handler=state", ("state", "removed"));
+        await s.SendAsync(
+            Editor(s, meeting.Post),
+            $"POST /p/{meeting.Post.Id}/event/edit?handler=state",
+            ("state", "removed"),
+            ("confirmed", true)
+        );
         meeting.Word = null;
     }
 

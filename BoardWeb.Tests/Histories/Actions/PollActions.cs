@@ -62,7 +62,7 @@ internal static class PollActions
     {
         var poll = AnyPoll(s);
         var call = s.Either($"DELETE /api/v1/posts/{poll.Post.Id}/poll", $"POST /p/{poll.Post.Id}/poll/edit?handler=remove");
-        await s.SendAsync(Editor(s, poll), call);
+        await s.SendAsync(Editor(s, poll), call, ("confirmed", call.Format.StartsWith("POST", StringComparison.Ordinal) ? true : null));
         poll.Word = null;
     }
 

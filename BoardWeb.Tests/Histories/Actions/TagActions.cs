@@ -58,7 +58,8 @@ internal static class TagActions
     public static async Task RemoveTag(Scene s)
     {
         var name = AnyTag(s).Name;
-        await s.SendAsync(s.Moderator(), s.Either($"DELETE /api/v1/tags/{name}", $"POST /tag/{name}?handler=remove"));
+        var (by, call) = (s.Moderator(), s.Either($"DELETE /api/v1/tags/{name}", $"POST /tag/{name}?handler=remove"));
+        await s.SendAsync(by, call, ("confirmed", call.Format.StartsWith("POST", StringComparison.Ordinal) ? true : null));
         s.Add(new Renaming(name, null));
     }
 

@@ -82,7 +82,10 @@ public sealed class EditEventModel(PostReader posts, EventReader events, EventWr
         Show(state == Usual ? date : null);
         // An unreadable date must not cancel all of them.
         if (!Request.Query.ContainsKey(nameof(date)) && state is EventPlan.Planned or EventPlan.Cancelled or EventPlan.Removed)
-            return Written(Post.Address, await writer.SetStateAsync(User, Post, state, cancel));
+        {
+            return (state == EventPlan.Removed ? await AskToRemoveAsync(cancel) : null)
+                ?? Written(Post.Address, await writer.SetStateAsync(User, Post, state, cancel));
+        }
         if (date is not { } day || state is not (EventPlan.Planned or EventPlan.Cancelled or Usual))
             return BadRequest();
         return await SaveDateAsync(day, state == Usual ? new(day, null) { Reset = true } : new(day, state == EventPlan.Cancelled), cancel);
@@ -115,6 +118,21 @@ public sealed class EditEventModel(PostReader posts, EventReader events, EventWr
             TimeZone = body.TimeZone,
             Place = body.Place,
         };
+
+    /// <summary>Null if the user has confirmed it, and if there is nothing that they could remove.</summary>
+    private async Task<IActionResult?> AskToRemoveAsync(CancellationToken cancel)
+    {
+        if (PostEvent.Of(Post) is not { } shown || await writer.WhyNotChangeAsync(User, Post, ends: true, cancel) is not null)
+            return null;
+        var answers = shown.Counts.Items.Sum(date => date.Going + date.Maybe + date.Cannot);
+        return AskUnlessConfirmed(
+            new(T["Events.Remove"], T.Count("Events.RemoveEffect", answers), T["Events.Remove"])
+            {
+                Hint = shown.Plan.IsCancelled ? null : T["Events.RemoveHint"],
+                Version = $"{shown.Version}",
+            }
+        );
+    }
 
     private async Task<IActionResult> SaveDateAsync(DateOnly day, EventDateBody body, CancellationToken cancel) =>
         Written($"/p/{Post.Id}/event?date={Repetition.TextOf(day)}", await writer.SaveDateAsync(User, Post, day, body, cancel));

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Publishing;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
@@ -38,7 +39,9 @@ public sealed class EditPollModel(PostReader posts, TopicLocks locks, TimeProvid
 
     public async Task<IActionResult> OnPostReopenAsync() => Written(Post.Address, await Writer.CloseAsync(User, Post, false));
 
-    public async Task<IActionResult> OnPostRemoveAsync() => Written(Post.Address, await Writer.RemoveAsync(User, Post));
+    public async Task<IActionResult> OnPostRemoveAsync() =>
+        (_whyNot is null && Poll is { } poll ? AskUnlessConfirmed(RemovalOf(poll)) : null)
+        ?? Written(Post.Address, await Writer.RemoveAsync(User, Post));
 
     protected override async Task<bool> FindAsync(CancellationToken cancel)
     {
@@ -50,4 +53,11 @@ public sealed class EditPollModel(PostReader posts, TopicLocks locks, TimeProvid
         Form = form with { StaysSecret = Poll.LastOf(post)?.IsSecret == true };
         return true;
     }
+
+    /// <summary>It does not count the votes, because that number can be secret.</summary>
+    private static Question RemovalOf(Poll poll) =>
+        new(T["Polls.Remove"], T["Polls.RemoveEffect", poll.Question], T["Polls.Remove"])
+        {
+            Version = string.Join(' ', poll.Choices.Select(choice => choice.Id).Prepend($"{poll.Begin}")),
+        };
 }

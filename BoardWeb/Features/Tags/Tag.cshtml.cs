@@ -53,6 +53,8 @@ public sealed class TagModel(
 
     public async Task<IActionResult> OnPostRemoveAsync([FromRoute] string name, CancellationToken cancel)
     {
+        if (!IsConfirmed && User.May(Right.ChangeTags) && await (await tags.VisibleAsync(User, cancel)).FindAsync(name, cancel) is { } tag)
+            return Ask(new(T["Tags.Remove"], T.Count("Tags.RemoveEffect", tag.Topics.Count, tag.Name.Text), T["Tags.Remove"]));
         var (result, refusal) = await moderation.RemoveAsync(User, name, Reason, cancel);
         return result is null ? await RefusedAsync(name, refusal!, cancel) : Written("/tags", result);
     }
