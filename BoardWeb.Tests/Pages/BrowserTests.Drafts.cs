@@ -1,3 +1,5 @@
+using Connect.BoardWeb.Tests.Moderation;
+using Connect.BoardWeb.Tests.Publishing;
 using Connect.BoardWeb.Tests.Reading;
 using Microsoft.Playwright;
 using Xunit;
@@ -32,6 +34,47 @@ public sealed partial class BrowserTests
         await Assertions.Expect(EditorIn(page)).ToHaveTextAsync("On the train");
         await exchange.ClickAsync();
         await Assertions.Expect(EditorIn(page)).ToHaveTextAsync("At home");
+    }
+
+    [Theory, InlineData("message"), InlineData("topic"), InlineData("edit")]
+    public async Task A_draft_keeps_every_field_of_its_form(string kind)
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A);
+        var page = await WriterAsync(
+            kind switch
+            {
+                "message" => "/new-message",
+                "topic" => "/c/general/new",
+                _ => $"/p/{await SimultaneousEditTests.SharedAsync(ada, "Soup")}#edit",
+            }
+        );
+        await using var browser = page.Context;
+        const string Fields = """
+            [...document.querySelector('form:has(.compose)').elements]
+              .filter(f => f.name && f.matches('input:not([type=hidden], [type=file]), textarea:not([name=Body])') && !f.closest('.tags'))
+            """;
+        const string Values = $"{Fields}.map(f => f.name + '=' + (f.type === 'checkbox' ? f.checked : f.value)).join()";
+        var empty = await page.EvaluateAsync<string>(Values);
+        await page.EvaluateAsync(
+            $$"""
+            {{Fields}}.forEach(f => {
+              if (f.type === 'checkbox') f.checked = true;
+              else f.value = { date: '2030-01-02', time: '10:00', 'datetime-local': '2030-01-02T10:00' }[f.type] ?? '7';
+              f.dispatchEvent(new Event('input', { bubbles: true }));
+            })
+            """
+        );
+        await Assertions.Expect(page.GetByText("Draft saved")).ToBeVisibleAsync();
+        var typed = await page.EvaluateAsync<string>(Values);
+        Assert.NotEqual(empty, typed);
+
+        await page.ReloadAsync();
+        Assert.Equal(typed, await page.EvaluateAsync<string>(Values));
+
+        // Another device has no copy of its own.
+        await page.AddInitScriptAsync("localStorage.clear()");
+        await page.ReloadAsync();
+        Assert.Equal(typed, await page.EvaluateAsync<string>(Values));
     }
 
     [Theory, InlineData(true), InlineData(false), Trait("Run", "all")]

@@ -172,13 +172,63 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
-    public async Task A_further_draft_replaces_the_oldest()
+    public async Task A_draft_above_the_limit_is_refused_with_the_reason_and_deletes_no_other()
     {
-        var (drafts, me) = (ring.A.Service<DraftStore>(), Guid.NewGuid());
-        for (var i = 0; i <= DraftStore.MaxDrafts; i++)
+        using var reader = new PlainBrowser(ring.A.Url);
+        var (drafts, me) = (ring.A.Service<DraftStore>(), await AccountAsync(reader));
+        for (var i = 0; i < DraftStore.MaxDrafts; i++)
             await drafts.SaveAsync(me, new(FormPlace.OfNewTopic($"c{i}"), "", "", $"{i}"), 0, default);
+
+        var page = await reader.GoAsync("/new-message");
+        var token = page.QuerySelector("[name=__RequestVerificationToken]")!.GetAttribute("value")!;
+        page = await reader.ForgeAsync(
+            "/write/draft",
+            ("Place", $"{Place}"),
+            ("Body", "More"),
+            ("Seen", "0"),
+            ("__RequestVerificationToken", token)
+        );
+
+        Assert.Equal(HttpStatusCode.Conflict, reader.Status);
+        Assert.Contains("200 other drafts", page.Body!.TextContent, StringComparison.Ordinal);
         var kept = await drafts.ListAsync(me, default);
-        Assert.Equal(Enumerable.Range(1, DraftStore.MaxDrafts).Reverse().Select(i => $"{i}"), kept.Select(d => d.Body));
+        Assert.Equal(Enumerable.Range(0, DraftStore.MaxDrafts).Reverse().Select(i => $"{i}"), kept.Select(d => d.Body));
+        Assert.NotNull(await drafts.KeepAsync(me, kept[^1] with { Body = "Changed" }, default));
+    }
+
+    [Fact]
+    public async Task An_old_draft_stays_and_only_an_emptied_one_expires()
+    {
+        var (me, other) = (Guid.NewGuid(), FormPlace.OfMessage(null));
+        await ring.SqlAsync(c =>
+        {
+            // Node 12 no longer exists.
+            DraftTable.Write(c, 11, me, Text("Old") with { Version = 10 });
+            DraftTable.Write(c, 12, me, new(other, "", "", "Posted", 10));
+            DraftTable.Write(c, 11, me, FormText.Emptied(other) with { Version = 20 });
+            foreach (var days in (int[])[100, 200, 200])
+            {
+                DraftTable.Clean(c, 11, DateTimeOffset.UnixEpoch.AddDays(days), null);
+                Assert.Equal("Old", Assert.Single(DraftTable.List(c, me, 9)).Body);
+            }
+            Assert.Null(DraftTable.Find(c, me, other));
+            return true;
+        });
+    }
+
+    [Fact]
+    public async Task The_list_does_not_discard_a_draft_that_was_continued_since()
+    {
+        using var reader = new PlainBrowser(ring.A.Url);
+        var (drafts, me) = (ring.A.Service<DraftStore>(), await AccountAsync(reader));
+        await drafts.KeepAsync(me, Text("Begun"), default);
+        await reader.GoAsync("/drafts");
+        await drafts.KeepAsync(me, Text("Continued on the phone"), default);
+
+        await reader.SendAsync("main form", ("Place", $"{Place}"));
+
+        Assert.Equal(HttpStatusCode.Conflict, reader.Status);
+        Assert.Equal("Continued on the phone", Assert.Single(await drafts.ListAsync(me, default)).Body);
     }
 
     [Fact]
@@ -194,7 +244,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
             Assert.Equal("from n1", Found()?.Body);
             Write(8, "", 40);
             Assert.True(Found()?.IsEmpty);
-            Assert.Empty(DraftTable.List(c, me, DateTimeOffset.UnixEpoch, 9));
+            Assert.Empty(DraftTable.List(c, me, 9));
             // A node deletes only what no longer counts, and nothing of another node.
             DraftTable.Clean(c, 8, DateTimeOffset.UnixEpoch, null);
             Assert.Equal(4, Rows()); // a new topic has a second row for its fields
@@ -204,7 +254,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
             return true;
 
             void Write(uint node, string body, long version) => DraftTable.Write(c, node, me, Text(body) with { Version = version });
-            FormText? Found() => DraftTable.Find(c, me, Place, DateTimeOffset.UnixEpoch);
+            FormText? Found() => DraftTable.Find(c, me, Place);
             long Rows() =>
                 Dapper.SqlMapper.ExecuteScalar<long>(c, "SELECT COUNT(*) FROM draft WHERE account_id = @me", new { me = Ids.Bytes(me) });
         });

@@ -117,8 +117,9 @@ public static class ErasureSql
                 + $"AND g.reason <> '{Erasure.AccountClosed}'"
         );
 
+    /// <summary>The second form of the place is that of the row with the draft's further fields.</summary>
     public static string IsEditOfErasedPost =>
-        $"x.place LIKE 'edit-%' AND {IsErased(Erasure.Post, "UNHEX(REPLACE(SUBSTRING(x.place, 6), '-', ''))")}";
+        $"LEFT(x.place, 5) IN ('edit-', '+dit-') AND {IsErased(Erasure.Post, "UNHEX(REPLACE(SUBSTRING(x.place, 6), '-', ''))")}";
 
     /// <summary>It waits for the <see cref="EndOfSeat"/>, because the board needs the seat to tell the driver.</summary>
     public static string IsSeatOfClosedAccount =>

@@ -26,23 +26,28 @@ internal static class DraftForm
         nameof(FormText.Place),
         nameof(BoardPage.FormKey),
         DraftOwners.Field,
+        nameof(PostModel.ConflictSince),
         "About",
         "Seen",
+        "discard",
         "preview",
         "__RequestVerificationToken",
     ];
 
-    public static FormText Read(FormPlace place, IFormCollection form, IEnumerable<ITopicField> fields) =>
-        new(
+    public static FormText Read(FormPlace place, IFormCollection form, IEnumerable<ITopicField> fields)
+    {
+        var text = new FormText(
             place,
             form[nameof(FormText.Title)].ToString(),
             form["About"].FirstOrDefault() ?? string.Join(' ', About.Where(form.ContainsKey).Select(name => form[name].ToString())),
             form[nameof(FormText.Body)].ToString().ReplaceLineEndings("\n")
-        )
-        {
-            Fields =
-                place.Kind == FormPlace.NewTopic && fields.Any(field => field.ValueOf(form) is not null)
-                    ? QueryString.Create(form.Where(f => !Others.Contains(f.Key) && !About.Contains(f.Key))).Value ?? ""
-                    : "",
-        };
+        );
+        var more = form.Where(field => place.HasFields && !Others.Contains(field.Key) && !About.Contains(field.Key)).ToList();
+        // The untouched form for a new topic has values too, so its features say whether something is filled in.
+        var isFilledIn =
+            place.Kind == FormPlace.NewTopic
+                ? fields.Any(field => field.ValueOf(form) is not null)
+                : more.Exists(field => !string.IsNullOrWhiteSpace(field.Value));
+        return text.IsEmpty && !isFilledIn ? text : text with { Fields = QueryString.Create(more).Value ?? "" };
+    }
 }

@@ -16,7 +16,11 @@ namespace Connect.BoardWeb.Features.Drafts;
 /// <param name="Version">The version that is saved now.</param>
 /// <param name="Newer">A later draft that the author has not seen. Nothing was saved then.</param>
 /// <param name="Write">The position of the write, so that other nodes can wait for it.</param>
-public sealed record SavedDraft(long Version, FormText? Newer, WriteResult Write);
+public sealed record SavedDraft(long Version, FormText? Newer, WriteResult Write)
+{
+    /// <summary>Nothing was saved, because the account has <see cref="DraftStore.MaxDrafts"/> others.</summary>
+    public bool IsOneTooMany { get; init; }
+}
 
 /// <summary>
 /// Keeps the texts that people are writing on all nodes, until they are posted or discarded. Only their author can read them.
@@ -36,8 +40,11 @@ public sealed class DraftStore(
     /// </summary>
     public const int MaxBytes = 2 * PostRules.MaxBodyBytes;
 
-    /// <summary>The maximum number of drafts of one account. A further one replaces the oldest.</summary>
-    public const int MaxDrafts = 50;
+    /// <summary>The maximum number of drafts of one account. A further one is not saved.</summary>
+    public const int MaxDrafts = 200;
+
+    /// <summary>Nodes that save at the same time can exceed <see cref="MaxDrafts"/>.</summary>
+    private const int MaxListed = 2 * MaxDrafts;
 
     /// <summary>The maximum number of cached places of an account. With more, its pages need a query.</summary>
     private const int MaxPlaces = 500;
@@ -66,24 +73,17 @@ public sealed class DraftStore(
 
     private bool IsWritable => gate.SchemaStep >= DraftTable.Declaration.Step;
 
-    private DateTimeOffset Since => NodeClock.EarliestOf(time) - DraftTable.KeptFor;
-
     /// <summary>The draft for a place, which may be empty; null if there is none.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<FormText?> FindAsync(Guid account, FormPlace place, CancellationToken cancel) =>
-        IsReadable ? await database.ReadAsync(c => DraftTable.Find(c, account, place, Since), cancel) : null;
+        IsReadable ? await database.ReadAsync(c => DraftTable.Find(c, account, place), cancel) : null;
 
     public async Task<FormText?> FindForPageAsync(Guid account, FormPlace place, CancellationToken cancel)
     {
         var known = await PlacesAsync(account, cancel);
         if (!known.TryGetValue(place.ToString(), out var emptied) && known.Count < MaxPlaces)
             return null;
-        return emptied >= Since.ToUnixTimeMilliseconds()
-            ? FormText.Emptied(place) with
-            {
-                Version = emptied.Value,
-            }
-            : await FindAsync(account, place, cancel);
+        return emptied is not null ? FormText.Emptied(place) with { Version = emptied.Value } : await FindAsync(account, place, cancel);
     }
 
     /// <summary>The other new topics or messages that the author has begun, the latest first. Without any, it needs no query.</summary>
@@ -105,7 +105,7 @@ public sealed class DraftStore(
     /// <summary>All drafts of an account, the latest first.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<IReadOnlyList<FormText>> ListAsync(Guid account, CancellationToken cancel) =>
-        IsReadable ? await database.ReadAsync(c => DraftTable.List(c, account, Since, MaxDrafts), cancel) : [];
+        IsReadable ? await database.ReadAsync(c => DraftTable.List(c, account, MaxListed), cancel) : [];
 
     /// <summary>Saves a draft. An empty one removes the saved one. Nothing is written if this changes nothing.</summary>
     /// <param name="seen">The latest version that the author has seen; null replaces any version.</param>
@@ -123,7 +123,7 @@ public sealed class DraftStore(
     }
 
     public async Task<WriteResult?> KeepAsync(Guid account, FormText text, CancellationToken cancel) =>
-        IsTooLong(text) ? null : (await SaveAsync(account, text, null, cancel)).Write;
+        !IsTooLong(text) && await SaveAsync(account, text, null, cancel) is { IsOneTooMany: false } saved ? saved.Write : null;
 
     public async Task<WriteResult> ForgetAsync(Guid account, FormPlace place, WriteResult posted, CancellationToken cancel)
     {
@@ -151,7 +151,7 @@ public sealed class DraftStore(
     {
         await feed.CurrentAsync(cancel);
         return IsReadable
-            ? await _places.GetAsync(account, () => database.ReadAsync(c => DraftTable.Places(c, account, Since, MaxPlaces)), cancel)
+            ? await _places.GetAsync(account, () => database.ReadAsync(c => DraftTable.Places(c, account, MaxPlaces)), cancel)
             : [];
     }
 
@@ -172,14 +172,13 @@ public sealed class DraftStore(
     private SavedDraft Save(DbConnection connection, Guid account, FormText draft, long? seen)
     {
         var node = NodeOf(connection);
-        var latest = DraftTable.Find(connection, account, draft.Place, Since);
+        var latest = DraftTable.Find(connection, account, draft.Place);
         if (latest is null ? draft.IsEmpty : latest.HasTextOf(draft) || (latest.IsEmpty && draft.IsEmpty))
             return new(latest?.Version ?? 0, null, WriteResult.Unchanged);
         if (seen is { } known && latest?.Version > known)
             return new(latest.Version, latest, WriteResult.Unchanged);
-        if (latest is null or { IsEmpty: true })
-            foreach (var oldest in DraftTable.List(connection, account, Since, 2 * MaxDrafts).Skip(MaxDrafts - 1))
-                Write(FormText.Emptied(oldest.Place), oldest.Version);
+        if (latest is null or { IsEmpty: true } && DraftTable.Count(connection, account) >= MaxDrafts)
+            return new(latest?.Version ?? 0, null, WriteResult.Unchanged) { IsOneTooMany = true };
         var version = Write(draft, latest?.Version ?? 0);
         var position = connection.ExecuteScalar<string>(LocalServer.PositionAfterCommit(database.Engine)) ?? "";
         return new(version, null, new([], null, position, 0, true));

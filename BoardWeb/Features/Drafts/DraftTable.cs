@@ -17,10 +17,8 @@ public static class DraftTable
 {
     public static readonly Table Declaration = CoreTables.Draft;
 
-    /// <summary>
-    /// How long a draft is kept after its last change. 90 days. An emptied one is kept as long, so that no older row comes back.
-    /// </summary>
-    public static readonly TimeSpan KeptFor = TimeSpan.FromDays(90);
+    /// <summary>How long an emptied draft is kept, so that no older row or copy of a browser comes back. 90 days.</summary>
+    private static readonly TimeSpan KeptFor = TimeSpan.FromDays(90);
 
     /// <summary>The number of rows that one call of <see cref="Clean"/> reads.</summary>
     private const int CleanedAtOnce = 1000;
@@ -39,28 +37,38 @@ public static class DraftTable
           AND f.saved_at = d.saved_at AND f.node = d.node LIMIT 1), '')
         """;
 
-    private const string IsCurrent = $"d.account_id = @account AND d.saved_at >= @since AND d.place NOT LIKE '{OfFields}%' AND {IsLatest}";
+    private const string IsCurrent = $"d.account_id = @account AND d.place NOT LIKE '{OfFields}%' AND {IsLatest}";
+
+    private const string HasText = $"(d.title <> '' OR d.body <> '' OR {Fields} <> '')";
+
+    private const string IsOnlyRow = """
+        NOT EXISTS (SELECT 1 FROM draft o WHERE o.account_id = d.account_id AND o.place = d.place AND o.id <> d.id)
+        """;
 
     /// <summary>The latest draft for this place, which may be empty; null if there is none.</summary>
-    /// <param name="since">Older drafts do not count.</param>
-    public static FormText? Find(DbConnection connection, Guid account, FormPlace place, DateTimeOffset since) =>
-        Read(connection, "AND d.place = @place", account, place, since, 1).FirstOrDefault();
+    public static FormText? Find(DbConnection connection, Guid account, FormPlace place) =>
+        Read(connection, "AND d.place = @place", account, place, 1).FirstOrDefault();
 
     /// <summary>The latest draft for each place, the latest first, without empty ones.</summary>
-    /// <param name="since">Older drafts do not count.</param>
-    public static List<FormText> List(DbConnection connection, Guid account, DateTimeOffset since, int limit) =>
-        Read(connection, $"AND (d.title <> '' OR d.body <> '' OR {Fields} <> '')", account, null, since, limit);
+    public static List<FormText> List(DbConnection connection, Guid account, int limit) =>
+        Read(connection, $"AND {HasText}", account, null, limit);
+
+    /// <summary>The number of drafts that are not empty.</summary>
+    public static int Count(DbConnection connection, Guid account) =>
+        connection.ExecuteScalar<int>(
+            $"SELECT COUNT(*) FROM draft d WHERE {IsCurrent} AND {HasText}",
+            new { account = Ids.Bytes(account) }
+        );
 
     /// <summary>The places of an account, with the version of the latest draft if it was emptied, and null if not.</summary>
-    /// <param name="since">Older drafts do not count.</param>
-    public static Dictionary<string, long?> Places(DbConnection connection, Guid account, DateTimeOffset since, int limit) =>
+    public static Dictionary<string, long?> Places(DbConnection connection, Guid account, int limit) =>
         connection
             .Query<(string Place, long? Emptied)>(
                 $"""
                 SELECT d.place, IF(d.title = '' AND d.about = '' AND d.body = '' AND {Fields} = '', d.saved_at, NULL) FROM draft d
                 WHERE {IsCurrent} LIMIT {limit}
                 """,
-                new { account = Ids.Bytes(account), since = since.ToUnixTimeMilliseconds() }
+                new { account = Ids.Bytes(account) }
             )
             .DistinctBy(r => r.Place)
             .ToDictionary(r => r.Place, r => r.Emptied);
@@ -75,7 +83,7 @@ public static class DraftTable
         try
         {
             Replace(place, draft);
-            if (draft.Place.Kind == FormPlace.NewTopic)
+            if (draft.Place.HasFields)
                 Replace(OfFields + place[1..], draft with { Title = "", About = "", Body = draft.Fields });
             connection.Execute("COMMIT");
         }
@@ -108,8 +116,8 @@ public static class DraftTable
     }
 
     /// <summary>
-    /// Deletes own rows that no longer count, because they are too old or another node has a later one. Rows of servers that no longer
-    /// exist are deleted by any node, after twice the time.
+    /// Deletes own rows that no longer count: another node has a later one, or they were emptied long ago. Such rows of servers that no
+    /// longer exist are deleted by any node, after twice the time. A draft with a text stays, however old it is.
     /// </summary>
     /// <param name="node">Server id of the own server.</param>
     /// <param name="after">The id after which to continue; null for the start.</param>
@@ -128,7 +136,8 @@ public static class DraftTable
                 $"""
                 SELECT d.id FROM draft d
                 WHERE d.id > @after AND d.id <= @last
-                  AND ((d.node = @node AND (d.saved_at < @expired OR NOT ({IsLatest}))) OR d.saved_at < @abandoned)
+                  AND (d.node = @node OR d.saved_at < @abandoned)
+                  AND (NOT ({IsLatest}) OR (d.saved_at < @expired AND NOT {HasText} AND {IsOnlyRow}))
                 """,
                 new
                 {
@@ -145,14 +154,7 @@ public static class DraftTable
         return last;
     }
 
-    private static List<FormText> Read(
-        DbConnection connection,
-        string which,
-        Guid account,
-        FormPlace? place,
-        DateTimeOffset since,
-        int limit
-    ) =>
+    private static List<FormText> Read(DbConnection connection, string which, Guid account, FormPlace? place, int limit) =>
         [
             .. connection
                 .Query<(string Place, string Title, string About, string Body, long Version, string Fields)>(
@@ -162,12 +164,7 @@ public static class DraftTable
                     FROM draft d WHERE {IsCurrent} {which}
                     ORDER BY d.saved_at DESC LIMIT {limit}
                     """,
-                    new
-                    {
-                        account = Ids.Bytes(account),
-                        place = place?.ToString(),
-                        since = since.ToUnixTimeMilliseconds(),
-                    }
+                    new { account = Ids.Bytes(account), place = place?.ToString() }
                 )
                 // A place of a later version is unknown.
                 .Select(r =>

@@ -49,11 +49,14 @@ public sealed class DraftsModel(DraftStore drafts, TopicReader topics, PostReade
 
     /// <param name="place">The value of <see cref="FormPlace.ToString"/>.</param>
     /// <param name="back">Return to the list instead of the form.</param>
-    public async Task<IActionResult> OnPostDiscardAsync(string? place, string? back, CancellationToken cancel)
+    /// <param name="shown">The version in the list. A later one stays.</param>
+    public async Task<IActionResult> OnPostDiscardAsync(string? place, string? back, long? shown, CancellationToken cancel)
     {
         if (FormPlace.Parse(place) is not { } known)
             return BadRequest();
-        var saved = await drafts.SaveAsync(Me!.Value, FormText.Emptied(known), null, cancel);
+        var saved = await drafts.SaveAsync(Me!.Value, FormText.Emptied(known), shown, cancel);
+        if (saved.Newer is not null)
+            return Outdated();
         WritingPage.ForgetInBrowser(HttpContext, known);
         return Written(back is null ? known.Address : "/drafts", saved.Write);
     }

@@ -32,6 +32,8 @@ internal sealed class DraftsFeature : Feature
         if (DraftStore.IsTooLong(draft))
             return Results.StatusCode(StatusCodes.Status413PayloadTooLarge);
         var saved = await drafts.SaveAsync(Identity.AccountOf(context.User)!.Value, draft, seen, cancel);
+        if (saved.IsOneTooMany)
+            return Results.Text(T["Draft.TooMany", DraftStore.MaxDrafts], statusCode: StatusCodes.Status409Conflict);
         var newer = saved.Newer;
         return Results.Ok(new DraftAnswer(saved.Version, newer?.Title, newer?.About, newer?.Body, newer?.Fields));
     }

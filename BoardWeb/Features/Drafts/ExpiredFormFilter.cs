@@ -50,11 +50,13 @@ internal sealed class ExpiredFormFilter(DraftStore drafts, DraftOwners owners, L
         if (user is { } other && other != owner)
             return null;
         var draft = DraftForm.Read(place, form, fields);
-        if (draft.IsEmpty || DraftStore.IsTooLong(draft))
+        if (draft.IsEmpty)
             return null;
         try
         {
-            lastWrite.Remember(context, (await drafts.SaveAsync(owner, draft, null, context.RequestAborted)).Write);
+            if (await drafts.KeepAsync(owner, draft, context.RequestAborted) is not { } kept)
+                return null;
+            lastWrite.Remember(context, kept);
         }
         catch (DatabaseUnavailableException)
         {

@@ -32,6 +32,9 @@ public sealed record FormPlace(string Kind, string Subject, string Key = "")
     /// <summary>An author can have several drafts for this form, each with its own <see cref="Key"/>.</summary>
     public bool HasKeys => Kind is NewTopic or Message;
 
+    /// <summary>The form has <see cref="FormText.Fields"/>.</summary>
+    public bool HasFields => Kind is NewTopic or Message or Edit;
+
     private string FormAddress =>
         Kind switch
         {
@@ -93,8 +96,7 @@ public sealed record FormText(FormPlace Place, string Title, string About, strin
     /// <summary>The maximum length of <see cref="About"/>. 20 recipients with names of 40 characters fit.</summary>
     public const int MaxAbout = 1000;
 
-    /// <summary>What features add to the form for a new topic, such as tags and a poll, as a query string; empty if none is filled
-    /// in.</summary>
+    /// <summary>All other fields of the form, such as tags, a poll or the reason of an edit, as a query string.</summary>
     public string Fields { get; init; } = "";
 
     /// <summary>The text was posted or discarded, or nothing was written yet.</summary>
@@ -104,6 +106,9 @@ public sealed record FormText(FormPlace Place, string Title, string About, strin
 
     /// <summary>An empty draft, which replaces the saved one.</summary>
     public static FormText Emptied(FormPlace place) => new(place, "", "", "");
+
+    /// <summary>The value of one of the <see cref="Fields"/>; null if the form has not sent it.</summary>
+    public string? Field(string name) => QueryHelpers.ParseQuery(Fields).GetValueOrDefault(name);
 
     public bool HasTextOf(FormText other) => (Title, About, Body, Fields) == (other.Title, other.About, other.Body, other.Fields);
 }

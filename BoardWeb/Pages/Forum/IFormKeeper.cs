@@ -8,7 +8,7 @@ public interface IFormKeeper
     /// <summary>The kept text, which may be empty; null if there is none. Each page with a form asks, so mostly without a query.</summary>
     Task<FormText?> FindForPageAsync(Guid account, FormPlace place, CancellationToken cancel);
 
-    /// <summary>Replaces the kept text. Null if the new one is too long.</summary>
+    /// <summary>Replaces the kept text. Null if the new one is too long, or if the account has too many.</summary>
     Task<WriteResult?> KeepAsync(Guid account, FormText text, CancellationToken cancel);
 
     /// <summary>Removes a text that was posted. If this fails, the text stays, because the post must not fail.</summary>

@@ -33,7 +33,10 @@ public sealed class NewMessageModel(Participants participants, Addressees addres
     public async Task OnGetAsync(CancellationToken cancel)
     {
         if (await FindKeptAsync(Place, cancel) is { } draft)
+        {
             (To, Title, Body) = (draft.About, draft.Title, draft.Body);
+            Moderators = draft.Field(nameof(Moderators)) is not null;
+        }
         else if (Person is { } person)
             To = await addressees.EntryAsync(person, User, cancel);
     }

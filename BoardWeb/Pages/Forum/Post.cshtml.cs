@@ -94,8 +94,9 @@ public sealed class PostModel(
         {
             Body = TypedNumbers.Keep(draft.Body, Post.Body, Post.ShowsFormulas);
             Version = Guid.TryParse(draft.About, out var version) ? version : null;
+            Reason = draft.Field(nameof(Reason));
         }
-        IsEditing = Body != Post.Body;
+        IsEditing = Body != Post.Body || !string.IsNullOrEmpty(Reason);
         return Page();
     }
 

@@ -80,7 +80,7 @@ function watchDraft(host, tell) {
   // The same fields as in DraftForm. Only the form for a new topic can have two of them.
   const about = ['In', 'InReplyTo', 'Version', 'To', 'Audience'].map(name => form.elements[name]).filter(Boolean);
   const key = `draft:${me}:${place}`;
-  const more = [...form.querySelectorAll('.fields [name]')];
+  const more = [...form.querySelectorAll('.fields [name], [name=Moderators], [name=Reason]')];
   const read = () => ({
     title: title?.value ?? '',
     about: about.map(field => field.value).join(' '),

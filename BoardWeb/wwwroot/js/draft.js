@@ -69,7 +69,7 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
     });
     text.value = draft.body;
     text.dispatchEvent(new Event('change'));
-    if (draft.fields) fill(more, draft.fields);
+    if (draft.fields !== undefined) fill(more, draft.fields);
     if (about[0]?.name === 'InReplyTo') answer(form, draft.about, draft.to);
   };
 
@@ -116,12 +116,14 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
     const now = written();
     if (saving || sent || hasConflict || same(now, saved)) return;
     let wait = 3000;
+    let fault = onlyHere;
     saving = new AbortController();
     try {
       const reply = await send(form, 'draft',
         [...Object.entries({ Place: place, Title: now.title, About: now.about, Body: now.body, Seen: `${seen}` }),
           ...new URLSearchParams(now.fields)],
         { keepalive: leaving, signal: saving.signal });
+      if (reply.status === 409) fault = await reply.text(); // too many drafts
       if (!reply.ok) throw new Error();
       const draft = await reply.json();
       seen = draft.version;
@@ -133,7 +135,7 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
       } else if ((draft.title || draft.body || draft.fields) && !unanswered.has(draft.title + draft.body)) offer(draft);
     } catch {
       unanswered.add(now.title + now.body);
-      tell(onlyHere);
+      tell(fault);
       wait = 15000;
     }
     saving = undefined;
@@ -174,7 +176,7 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
     others.length = 0;
     hasConflict = false;
     for (const note of form.querySelectorAll('.of-draft')) note.remove();
-    show({ title: '', about: '', body: '' });
+    show({ title: '', about: '', body: '', fields: more.map(field => `${field.name}=`).join('&') });
     store();
     tell('');
   }
@@ -220,7 +222,7 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
   }
   if (isChanged && !sent) changed();
   listLocalDrafts(form);
-  form.addEventListener('input', event => { if (/** @type {HTMLInputElement} */ (event.target).name !== 'Reason') changed(); });
+  form.addEventListener('input', changed);
   form.addEventListener('submit', () => {
     sent = true;
     clearTimeout(timer);
@@ -257,7 +259,7 @@ function addDiscarding(form, text, word, discard) {
 }
 
 /**
- * Puts the values of a draft into the fields that features add to a form. A value whose checkbox is gone joins the text of that name.
+ * Puts the values of a draft into the further fields of a form. A value whose checkbox is gone joins the text of that name.
  * @param {HTMLInputElement[]} fields
  * @param {string} query
  */
@@ -268,7 +270,7 @@ function fill(fields, query) {
     box.checked = values.getAll(box.name).includes(box.value);
     values.delete(box.name, box.value);
   }
-  for (const field of fields.filter(other => !boxes.includes(other))) {
+  for (const field of fields.filter(other => !boxes.includes(other) && values.has(other.name))) {
     field.value = values.getAll(field.name).filter(Boolean).join(', ');
     const folded = field.closest('details');
     if (folded && field.value && field.type !== 'hidden') folded.open = true;
