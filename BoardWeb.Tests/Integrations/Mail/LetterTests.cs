@@ -171,6 +171,25 @@ public sealed class LetterTests(AccessBoards boards)
         }
     }
 
+    [Theory, InlineData("notification@connect.example", false), InlineData($"{IncomingMail.AnswerPrefix}1@connect.example", true)]
+    public async Task Returned_signatures_count_towards_the_daily_limit_only_in_a_loop(string parent, bool isLoop)
+    {
+        var board = await boards.OnAsync();
+        var (ann, address) = await WithAddressAsync(board);
+        var to = new Sender((await board.Node.Service<AccountReader>().FindAsync(ann.Id, default))!, address, "");
+        for (var i = 0; i <= InboxAnswers.MaxPerDay; i++)
+            await AnswerAsync(mail => new(MailResult.Posted) { Answer = InboxAnswers.OfPost(mail, Guid.Empty, false, [], "Room 12") });
+        await AnswerAsync(mail => InboxAnswers.Return(mail, MailResult.NotAllowed, "The topic has moved.", "Saturday"));
+        Assert.Equal(InboxAnswers.MaxPerDay + (isLoop ? 0 : 2), board.Mails.To(address).Count);
+
+        async Task AnswerAsync(Func<IncomingMail, Handled> handle)
+        {
+            using var message = new MimeKit.MimeMessage { InReplyTo = parent };
+            var mail = new IncomingMail(message, new(default, DateTimeOffset.UtcNow, 0));
+            Assert.True(await board.Node.Service<InboxAnswers>().SendAsync(mail, handle(mail) with { Sender = to }, default));
+        }
+    }
+
     private static async Task<string> BellAsync(AccessBoard board, Person person)
     {
         await board.Node.StepAsync();

@@ -77,8 +77,9 @@ public sealed class InboxAnswers(MailComposer composer, MailSender sender, MailI
             return true;
         var (isQuestion, key) = (handled.Outcome == MailResult.Asked, (to.Account.Id, mail.Key));
         var budget = (to.Account.Id, isQuestion, handled.IsProven);
-        // What a post lacks is always told. Posts have their own limit.
-        var isOver = handled.Outcome != MailResult.Posted && _sent.WaitFor(budget, 1) is not null;
+        // What a post lacks is told without using up the refusals: posts have their own limit. A reply to an answer can be part of a loop.
+        var counts = handled.Outcome != MailResult.Posted || mail.RepliesToAnswer;
+        var isOver = counts && _sent.WaitFor(budget, 1) is not null;
         if (isQuestion && _delayed.TryGetValue(key, out var earlier) && earlier.Link is null)
             return true;
         if (isQuestion && isOver)
@@ -108,7 +109,8 @@ public sealed class InboxAnswers(MailComposer composer, MailSender sender, MailI
         message.References.Add(ids.Of($"{IncomingMail.AnswerPrefix}to-{mail.Key[..32]}", to.Address));
         if (await sender.SendAsync(message, MailKind.Answer, to.Account.Id, cancel) is MailOutcome.NotSent or MailOutcome.Deferred)
             return false;
-        _sent.Add(budget, 1);
+        if (counts)
+            _sent.Add(budget, 1);
         _delayed.Remove(key);
         foreach (var other in others)
             _delayed[other] = (null, time.GetTimestamp());
