@@ -20,16 +20,23 @@ internal sealed class OwnText(string subject, bool isAnswer, IReadOnlySet<string
         Answered,
         Forwarded,
 
-        /// <summary>What follows a quote without marks. Mostly a company has added it.</summary>
+        /// <summary>What follows a quote without marks. Mostly a company has added it, but it can be from a private email.</summary>
         Appended,
     }
 
-    public (string Text, string Signature) Of(string text)
+    /// <returns>What the person wrote, what looks like their signature, and what is <see cref="Kind.Appended"/>.</returns>
+    public (string Text, string Signature, string Appended) Of(string text)
     {
-        var parts = Passages(isAnswer ? JoinedLines.Split(text, subject) : ReplyLine.In(text)).ConvertAll(Split);
+        var all = Passages(isAnswer ? JoinedLines.Split(text, subject) : ReplyLine.In(text));
+        var appended = all.Where(p => p.Kind == Kind.Appended).Select(p => Signature.WordsOf(p.Lines, logos));
+        var parts = all.FindAll(p => p.Kind != Kind.Appended).ConvertAll(Split);
         var passages = parts.ConvertAll(part => part.Own).FindAll(p => p.Kind == Kind.Answered || p.Lines.Exists(line => !line.IsBlank));
         var quotes = passages.Count(p => p.Kind == Kind.Answered);
-        return (Joined(passages.Select((_, i) => Kept(passages, i, quotes))), Joined(parts.Select(part => part.Signature)));
+        return (
+            Joined(passages.Select((_, i) => Kept(passages, i, quotes))),
+            Joined(parts.Select(part => part.Signature)),
+            Joined(appended)
+        );
     }
 
     private static string Joined(IEnumerable<List<ReplyLine>> passages)
@@ -60,12 +67,9 @@ internal sealed class OwnText(string subject, bool isAnswer, IReadOnlySet<string
 
     private (Passage Own, List<ReplyLine> Signature) Split(Passage passage)
     {
-        var (own, signature) = passage.Kind switch
-        {
-            Kind.Written => Signature.Split(passage.Lines, logos),
-            Kind.Appended => ([], Signature.WordsOf(passage.Lines, logos)),
-            _ => (passage.Lines, []),
-        };
+        if (passage.Kind != Kind.Written)
+            return (passage, []);
+        var (own, signature) = Signature.Split(passage.Lines, logos);
         return (passage with { Lines = own }, signature);
     }
 

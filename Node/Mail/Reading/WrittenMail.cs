@@ -34,11 +34,11 @@ public sealed partial record WrittenMail(string Subject, string Markdown, IReadO
         var content = new MailContent(mail);
         var own = new OwnText(subject.Text, isAnswer, content.Logos);
         var chosen = content.Rich;
-        var (text, signature) = own.Of(chosen.Text);
+        var (text, signature, appended) = own.Of(chosen.Text);
         if (content.Plain is { } plain && !content.NeedsHtml(text))
         {
             chosen = plain;
-            (text, signature) = own.Of(plain.Text);
+            (text, signature, appended) = own.Of(plain.Text);
         }
         text = BoardFooter.WithoutSecrets(string.Join("\n\n", [text, .. content.Forwarded]));
         var markdown = MarkdownOf(text, chosen.IsFlowed);
@@ -46,12 +46,12 @@ public sealed partial record WrittenMail(string Subject, string Markdown, IReadO
         var cut = isAnswer ? TypedInQuote.Of(content.Rich.Text, subject.Text, known, knowsPost: sent.Length > 0) : "";
         return new(subject.Text, markdown, content.FilesOf(markdown))
         {
-            Cut = MarkdownOf(BoardFooter.WithoutSecrets(cut), isFlowed: false),
-            Signature = MarkdownOf(
-                BoardFooter.WithoutSecrets(content.WithNamesOfPictures(MailLine.Cut(signature, MaxText))),
-                isFlowed: true
-            ),
+            Cut = Apart($"{cut}\n{appended}".Trim('\n'), isFlowed: false),
+            Signature = Apart(signature, isFlowed: true),
         };
+
+        string Apart(string lines, bool isFlowed) =>
+            MarkdownOf(BoardFooter.WithoutSecrets(content.WithNamesOfPictures(MailLine.Cut(lines, MaxText))), isFlowed);
     }
 
     private static string MarkdownOf(string text, bool isFlowed) =>

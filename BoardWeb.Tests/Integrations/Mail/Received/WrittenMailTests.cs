@@ -107,7 +107,7 @@ public sealed class WrittenMailTests
         {
             using var mail = Of(body);
             var written = WrittenMail.Of(mail, isReply: true, "Green or black?\n\nAnd at what time shall we meet?");
-            Assert.Equal((own, cut, "Last words"), (written.Markdown, written.Cut, written.Signature));
+            Assert.Equal((own, $"{cut}\nLast words".TrimStart(), ""), (written.Markdown, written.Cut, written.Signature));
         }
     }
 
