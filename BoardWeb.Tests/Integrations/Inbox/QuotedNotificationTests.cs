@@ -1,4 +1,5 @@
 using System.Net;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Integrations.Inbox;
 using Connect.BoardWeb.Tests.Access;
 using MimeKit;
@@ -49,6 +50,25 @@ public sealed class QuotedNotificationTests(AccessBoards boards)
         {
             var mail = await ann.ReceiveAsync();
             return await ann.ReplyAsync(mail, $"{text}\n\n{Wrote}\n> {mail.TextBody!.ReplaceLineEndings("\n> ")}");
+        }
+    }
+
+    [Fact]
+    public async Task A_signature_that_a_new_member_may_not_post_is_mailed_back_and_the_reply_is_posted()
+    {
+        var ann = await Correspondent.OnAsync(await boards.OnAsync());
+        var (conversation, _) = await ann.Board.ConversationAsync(ann.Person, "Which day suits you?");
+        var mail = await ann.ReceiveAsync();
+        await ann.Board.SetAsync(DecisionProperty.BoardNewMembers, """{"Days":1,"Links":0}""");
+        try
+        {
+            var handled = await ann.ReplyAsync(mail, "Saturday.\n\n-- \nAnn\nhttps://ann.example/shop");
+            Assert.Equal("Saturday.", Assert.Single(await ann.PostsAsync(conversation)).Body);
+            Assert.Contains("ann.example/shop", handled.Answer!.Items[^1].Markdown, StringComparison.Ordinal);
+        }
+        finally
+        {
+            await ann.Board.SetAsync(DecisionProperty.BoardNewMembers, "");
         }
     }
 

@@ -110,8 +110,12 @@ public sealed class MailPosting(
         if (UserText.IsInvisible(body))
             return InboxAnswers.Return(mail, MailResult.Empty, T["Inbox.NoText"], cut, faults);
         // A signature has personal details, so only the people of a conversation get it.
-        var folds = answered is { Topic.IsConversation: true };
-        var result = await save(UserText.OneLine(ReplySecret.RemoveFrom(written.Subject)), folds ? mailed.FoldedBelow(body) : body);
+        var folds = answered is { Topic.IsConversation: true } && mailed.Signature.Length > 0;
+        var title = UserText.OneLine(ReplySecret.RemoveFrom(written.Subject));
+        var result = await save(title, folds ? mailed.FoldedBelow(body) : body);
+        // The signature alone can be the cause, for example with more links than a new member may post.
+        if (folds && result.Refusal is { Status: StatusCodes.Status413PayloadTooLarge or StatusCodes.Status422UnprocessableEntity })
+            (folds, result) = (false, await save(title, body));
         if (result.Refusal is { Status: StatusCodes.Status503ServiceUnavailable } busy)
             throw new NodeBusyException(busy.Reason);
         // Another node can have saved it meanwhile, with other ids of files.

@@ -14,7 +14,7 @@ public sealed record MailedWords(WrittenMail Written, string Signature, string Q
 
     /// <summary>The text of a post with the signature in a folded section below it.</summary>
     public string FoldedBelow(string body) =>
-        Signature.Length == 0 ? body : $"{body}\n\n[details=\"{T["Inbox.Signature"]}\"]\n{ReplySecret.RemoveFrom(Signature)}\n\n[/details]";
+        $"{body}\n\n[details=\"{T["Inbox.Signature"]}\"]\n{ReplySecret.RemoveFrom(Signature)}\n\n[/details]";
 }
 
 /// <summary>Reads what a person wrote in an email, and cuts what is left of the notification that they got in the current language.
