@@ -85,6 +85,25 @@ public sealed partial class BrowserTests
     }
 
     [Fact]
+    public async Task A_cancelled_edit_whose_draft_had_a_reason_leaves_no_empty_copy()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A);
+        var id = await SimultaneousEditTests.SharedAsync(ada, "Soup");
+        var page = await WriterAsync($"/p/{id}#edit");
+        await using var browser = page.Context;
+        var form = page.Locator("#edit");
+        await form.Locator("[name=Reason]").FillAsync("Typo");
+        await Assertions.Expect(form.GetByText("Draft saved")).ToBeVisibleAsync();
+
+        await VisitAsync(page, $"/t/{(await ada.CallAsync($"GET posts/{id}"))["topic"]}");
+        await page.Locator(".post-foot a[href$='#edit']").DispatchEventAsync("click");
+        await Assertions.Expect(form.Locator("[name=Reason]")).ToHaveValueAsync("Typo");
+        await page.RunAndWaitForResponseAsync(() => form.Locator("[name=discard]").ClickAsync(), "**/write/draft");
+
+        Assert.DoesNotContain("draft:", await page.EvaluateAsync<string>("Object.keys(localStorage).join()"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Pasted_prose_stays_prose_and_code_stays_code()
     {
         const string Letter = "Dear all,\n\n    the hall is ours on Friday, and we have the key.\n\nYours\n-- \nAnn Lee";

@@ -75,9 +75,10 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
 
   /** @param {Draft} draft Scripts fill its hidden fields, which begins no draft. */
   const entered = draft => `${[...new URLSearchParams(draft.fields)].filter(([n]) => more.some(f => f.name === n && f.type !== 'hidden'))}`;
+  let untouched = entered(first);
 
   /** @param {Draft} draft */
-  const isBegun = draft => draft.title || (draft.body && !templates.includes(draft.body.trim())) || entered(draft) !== entered(first);
+  const isBegun = draft => draft.title || (draft.body && !templates.includes(draft.body.trim())) || entered(draft) !== untouched;
 
   // The untouched template of a channel is no draft.
   const written = () => isBegun(read()) ? read() : { ...read(), body: '' };
@@ -177,6 +178,7 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
     hasConflict = false;
     for (const note of form.querySelectorAll('.of-draft')) note.remove();
     show({ title: '', about: '', body: '', fields: more.map(field => `${field.name}=`).join('&') });
+    untouched = entered(read());
     store();
     tell('');
   }
