@@ -108,7 +108,7 @@ public sealed class ActingForOthersTests(AccessBoards boards)
 
         await board
             .Node.Service<Registration>()
-            .SetPasswordAsync((await board.AccountAsync(account)).Id, PlainBrowser.Password, false, default);
+            .SetPasswordAsync((await board.AccountAsync(account)).Id, PlainBrowser.Password, Ending.OnlySessions, default);
         Assert.Equal(HttpStatusCode.NotFound, await board.StatusAsync(read, by: token));
     }
 
@@ -151,7 +151,7 @@ public sealed class ActingForOthersTests(AccessBoards boards)
             Assert.Equal(status, await board.StatusAsync("GET channels", by: handedOn));
         }
         var (topic, _) = await board.ConversationAsync(admin, "Hello", given);
-        await board.Node.Service<Registration>().SetPasswordAsync(program, PlainBrowser.Password, false, default);
+        await board.Node.Service<Registration>().SetPasswordAsync(program, PlainBrowser.Password, Ending.OnlySessions, default);
         Assert.Equal(HttpStatusCode.NotFound, await board.StatusAsync($"GET topics/{topic}", by: own));
     }
 

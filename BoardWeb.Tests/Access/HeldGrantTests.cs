@@ -231,6 +231,24 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     }
 
     [Fact]
+    public async Task A_change_of_address_that_a_revoked_credential_has_asked_for_is_held()
+    {
+        var (person, stolen) = (await A.PersonAsync(), await A.TokenAsync(null));
+        await A.WriteAsync(next => [new NewMailAddress(next(), person.Id, "own@reader.example", true)]);
+        await MeetAsync();
+        await A.CallAsync($"DELETE tokens/{stolen.Id}");
+        var addresses = B.Board.Node.Service<MailAddresses>();
+        using (new Actor(person.Id, new(CredentialKind.Token, stolen.Id)) { Role = "member" }.Begin())
+            await addresses.GiveAsync(person.Id, "thief@reader.example");
+        Assert.NotNull(await addresses.ConfirmAsync(person.Id, "thief@reader.example", default));
+
+        Assert.Equal("address", (string?)Assert.Single(await MeetAsync())["kind"]);
+
+        foreach (var side in _sides.Both)
+            Assert.Equal("own@reader.example", await side.Board.Node.Service<MailAddresses>().InUseAsync(person.Id, default));
+    }
+
+    [Fact]
     public async Task A_webhook_a_merge_and_a_passkey_are_listed_on_the_page_and_count_only_after_confirmation()
     {
         var (stolen, admin) = (await A.TokenAsync(null), await A.PersonAsync("administrator"));

@@ -40,7 +40,7 @@ public sealed class ProgramAccessTests(AccessBoards boards)
         var resets = _board.Node.Service<PasswordResets>();
         var code = await HandOutAsync(second.Token, $"accounts/{waiting.Id}/reset", new { }, "code");
         var used = await HandOutAsync(second.Token, $"accounts/{helped.Id}/reset", new { }, "code");
-        await resets.RedeemAsync(used, PlainBrowser.Password, false, default);
+        await resets.RedeemAsync(used, PlainBrowser.Password, default);
         await helped.Browser.SignInAsync(helped.Name, PlainBrowser.Password);
         await _board.CallAsync("PUT collections/of-programs", new { readers = "members" });
         string[] tokens =

@@ -175,7 +175,7 @@ public sealed class StandingTests(AccessBoards boards)
         async Task<string> HandOutAsync(string path, object body, string field = "token") =>
             (string)(await board.CallAsync($"POST {path}", body, token))[field]!;
 
-        Task<WriteResult?> RedeemAsync() => board.Node.Service<PasswordResets>().RedeemAsync(code, "another long password", false, default);
+        Task<WriteResult?> RedeemAsync() => board.Node.Service<PasswordResets>().RedeemAsync(code, "another long password", default);
 
         async Task AssertWorkAsync(bool work)
         {

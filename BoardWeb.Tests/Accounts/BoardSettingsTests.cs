@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using AngleSharp.Html.Dom;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
@@ -81,7 +82,8 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         // The page that confirms an email address names the board.
         var invited = Guid.Parse((await guest.GoAsync("/account")).QuerySelector(".me")!.GetAttribute("href")!["/u/".Length..]);
         await _stage.B.Service<WriteBatcher>().WriteAsync(new(next => [new NewMailAddress(next(), invited, "in@ferry.example", false)]));
-        var token = Uri.EscapeDataString(_stage.B.Service<MailTokens>().ForConfirming(invited, "in@ferry.example"));
+        var account = await _stage.B.Service<AccountReader>().FindAsync(invited, default);
+        var token = Uri.EscapeDataString(_stage.B.Service<MailTokens>().ForConfirming(account!, "in@ferry.example"));
         Assert.Contains("address on Ferry House.", (await guest.GoAsync($"/mail/confirm?token={token}")).Body!.TextContent);
 
         // By default only moderators create channels.

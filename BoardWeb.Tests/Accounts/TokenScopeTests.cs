@@ -258,10 +258,9 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
     }
 
     [Theory]
-    [InlineData("#password", true)]
-    [InlineData("#password", false)]
-    [InlineData("#everywhere", true)]
-    public async Task Tokens_are_revoked_with_the_sessions_if_the_user_wants_it(string form, bool isWanted)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Tokens_are_revoked_with_a_new_password_if_the_user_wants_it(bool isWanted)
     {
         using var reader = new PlainBrowser(mariaDb.A.Url);
         await reader.SignUpAsync($"Cautious {PageTests.Unique()}");
@@ -273,9 +272,9 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(HttpStatusCode.OK, (await program.GetAsync("/api/v1/channels")).StatusCode);
 
         var page = await reader.GoAsync("/account");
-        Assert.NotNull(page.QuerySelector($"{form} input[name=RevokeTokens]"));
+        Assert.NotNull(page.QuerySelector("#password input[name=RevokeTokens]"));
         await reader.SendAsync(
-            form,
+            "#password",
             ("Old", PlainBrowser.Password),
             ("New", "another long password"),
             ("RevokeTokens", isWanted ? "true" : "false")

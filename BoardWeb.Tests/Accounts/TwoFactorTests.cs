@@ -83,7 +83,9 @@ public sealed class TwoFactorTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var thief = new PlainBrowser(mariaDb.B.Url);
         await thief.SignInAsync(name, PlainBrowser.Password);
 
-        await mariaDb.A.Service<Registration>().SetPasswordAsync((await AccountAsync(name)).Id, "something else", false, Cancel);
+        await mariaDb
+            .A.Service<Registration>()
+            .SetPasswordAsync((await AccountAsync(name)).Id, "something else", Ending.OnlySessions, Cancel);
 
         await thief.SendAsync(CodeForm, ("Code", recovery[0]));
         Assert.Null(thief.Cookie("connect"));
@@ -99,7 +101,7 @@ public sealed class TwoFactorTests(MariaDbStage mariaDb, MySqlStage mysql)
         var resets = mariaDb.A.Service<PasswordResets>();
         var (code, _) = await resets.MakeAsync(account, isFromAdministrator ? (await AccountAsync("administrator")).Id : account.Id);
 
-        Assert.NotNull(await resets.RedeemAsync(code, "something else", revokesTokens: false, Cancel));
+        Assert.NotNull(await resets.RedeemAsync(code, "something else", Cancel));
 
         Assert.Equal(isFromAdministrator, await mariaDb.B.Service<SecondFactors>().OfAsync(account.Id, Cancel) is null);
     }

@@ -83,8 +83,7 @@ public sealed class OutputFormatTests(MariaDbStage ring)
             title,
             DigestFrequency.Daily,
             [new(title, title, $"{ring.A.Url}/t/{topic}", DateTimeOffset.UtcNow)],
-            HasMore: false,
-            ring.A.Url
+            HasMore: false
         );
         using var sent = await composer.MakeAsync(digest, topic, "ann@example.org", 1);
         using var written = new MemoryStream();

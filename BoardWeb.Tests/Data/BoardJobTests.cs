@@ -24,7 +24,7 @@ public sealed class BoardJobTests(MariaDbStage stage)
             "It takes work from a queue.",
             ["ArrivalWatch", "CallbackScheduler", "DisplacedPictures", "LastVisits", "Outbox", "PreviewWork", "ReadMarks", "WriteBatcher"]
         ),
-        ("It must follow a change of rows at once.", ["PostsWithParts", "RowDating", "TopicRenewal"]),
+        ("It must follow a change of rows at once.", ["CredentialMails", "PostsWithParts", "RowDating", "TopicRenewal"]),
         ("It keeps a file or a connection open, and reports its own faults.", ["DocumentIndexer", "InboxReader", "SearchIndexer"]),
         ("It paces live drawings, several times a second.", ["CursorWatch", "OpenDrawings"]),
         ("It writes its counts when the board stops.", ["MailLog", "ViewWriter"]),

@@ -369,7 +369,7 @@ public sealed class WrongClockDecisionTests
         Assert.True(await IsSignedInAsync(stolen));
 
         var account = (await one.Node.Service<AccountReader>().NamedAsync("Ann", Cancel))[0].Id;
-        await one.Node.Service<Registration>().SetPasswordAsync(account, "another long password", false, Cancel);
+        await one.Node.Service<Registration>().SetPasswordAsync(account, "another long password", Ending.OnlySessions, Cancel);
         await stage.StepAsync();
         Assert.False(await IsSignedInAsync(stolen));
 

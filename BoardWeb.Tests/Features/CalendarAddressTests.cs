@@ -48,7 +48,7 @@ public sealed class CalendarAddressTests(AccessBoards boards) : IAsyncLifetime
                 "banned" => _board.RestrictAsync(_ann),
                 "closed" => _board.CallAsync($"POST accounts/{_ann.Id}/close", new { name = _ann.Name, posts = "anonymous" }),
                 "merged" => _board.CallAsync($"PUT accounts/{_ann.Id}/merge", new { into = _other.Name }),
-                _ => _board.Node.Service<Registration>().SignOutEverywhereAsync(_ann.Id, revokesTokens: true, default),
+                _ => _board.Node.Service<WaysIn>().EndAsync(_ann.Id, Ending.Tokens, "", _ => [], default),
             }
         );
 

@@ -463,8 +463,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             "<b>Ann</b>",
             DigestFrequency.Weekly,
             [new("Bea hat dich erwähnt", "{0} <i>", "https://board.example/t/1", DateTimeOffset.UnixEpoch)],
-            true,
-            "https://board.example/mail/unsubscribe?token=x"
+            true
         );
         var letter = Language.RunIn(German, () => digest.ToLetter("Connect"));
         Assert.Equal("Hallo <b>Ann</b>, das ist neu für dich auf Connect:", letter.Lead);

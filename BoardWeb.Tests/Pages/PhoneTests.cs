@@ -325,7 +325,7 @@ public sealed class PhoneTests(AccessBoards boards, PhoneTests.Browsers browsers
                 await tab.CloseAsync();
                 break;
             case "from another device":
-                await _board.Node.Service<Registration>().SignOutEverywhereAsync(_ann.Id, false, default);
+                await _board.Node.Service<WaysIn>().EndAsync(_ann.Id, Ending.OnlySessions, "", _ => [], default);
                 break;
             case "by a ban":
                 await _board.RestrictAsync(_ann);

@@ -69,6 +69,10 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     /// <summary>Sessions that began before this time are invalid.</summary>
     public DateTimeOffset? SignedOutAt => State[DecisionProperty.SignedOut]?.At;
 
+    /// <summary>Each secret of the account that is not stored contains this text, and ends when it changes (<see cref="WaysIn"/>). It is
+    /// empty at first, so the secrets of earlier releases have it too.</summary>
+    public string Basis => $"{State[DecisionProperty.SecretsRevoked]?.Id:N}{State[DecisionProperty.Erased]?.Id:N}";
+
     /// <summary>The starts of sessions that the user has ended, in milliseconds since 1970. Those that are too old anyway are left
     /// out.</summary>
     public IReadOnlyList<long> EndedSessions { get; init; } = [];

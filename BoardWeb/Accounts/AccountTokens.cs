@@ -16,6 +16,13 @@ public sealed record TokenView(Guid Id, string Label, bool Unlimited, TokenScope
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
 }
 
+/// <summary>A token that an administrator has created for another account.</summary>
+/// <param name="Name">That of the account.</param>
+public sealed record GivenToken(Guid Id, string Label, Guid Account, string Name)
+{
+    public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
+}
+
 /// <summary>Lists, confirms and revokes the tokens of an account. The latest row of a token is valid.</summary>
 public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, IEnumerable<IFurtherTokens> furtherTokens)
 {
@@ -39,6 +46,17 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
     public Task<List<TokenView>> OfAsync(Guid account, int limit, CancellationToken cancel) =>
         database.ReadAsync(
             c => c.Query($"{Columns} ORDER BY t.id DESC LIMIT {limit}", new { account = Ids.Bytes(account) }).Select(View).ToList(),
+            cancel
+        );
+
+    /// <inheritdoc cref="Delegation.Lasting"/>
+    public Task<HashSet<Guid>> LastingAsync(Guid account, CancellationToken cancel) =>
+        database.ReadAsync(c => Delegation.Lasting(feed, c, account), cancel);
+
+    /// <summary>The latest tokens that an account has created for other open accounts, and that are not revoked.</summary>
+    public Task<List<GivenToken>> GivenByAsync(Guid giver, CancellationToken cancel) =>
+        database.ReadAsync(
+            c => Delegation.GivenBy(c, giver, MaxListed).ConvertAll(t => new GivenToken(t.Id, t.Label, t.Account, t.Name)),
             cancel
         );
 

@@ -215,6 +215,8 @@ public static class Identity
             .AddSingleton<AccountLanguages>()
             .AddSingleton<ApiTokens>()
             .AddSingleton<AccountTokens>()
+            .AddSingleton<WaysIn>()
+            .AddSingleton<RemainingWays>()
             .AddSingleton<TokenCreation>()
             .AddSingleton<OperatorAccess>()
             .AddSingleton<Registration>()

@@ -14,7 +14,8 @@ namespace Connect.BoardWeb.Accounts;
 /// <summary>
 /// Password reset codes. An administrator creates a code, and the user chooses a new password with it. Codes are not stored: they are
 /// encrypted with the ring's keys, so every node can check them. A code expires after <see cref="Lifetime"/> and contains a hash of the old
-/// password, so it works only once. A claim of the account also ends it.
+/// password, so it works only once. It also ends with <see cref="AccountView.Basis"/>, with a claim of the account, and with the
+/// address to which it went.
 /// </summary>
 public sealed class PasswordResets(
     ExpiringTokens protection,
@@ -26,6 +27,7 @@ public sealed class PasswordResets(
     BoardSettingsReader settings,
     AccountCache creators,
     RowDates dates,
+    LatestRows rows,
     ActReader acts
 )
 {
@@ -39,9 +41,11 @@ public sealed class PasswordResets(
     private const string AllFactors = " all";
 
     /// <summary>Creates a code. The log shows who created it, but not the code.</summary>
-    public async Task<(string Code, WriteResult Result)> MakeAsync(AccountView account, Guid by)
+    /// <param name="address">The id of the row with the address to which it is sent; null if there is none.</param>
+    public async Task<(string Code, WriteResult Result)> MakeAsync(AccountView account, Guid by, Guid? address = null)
     {
-        var result = await writes.WriteAsync(new(next => [new NewDecision(next(), account.Id, DecisionProperty.Reset, "", by, "")]));
+        var sentTo = address is { } row ? DecisionProperty.IdText(row) : "";
+        var result = await writes.WriteAsync(new(next => [new NewDecision(next(), account.Id, DecisionProperty.Reset, sentTo, by, "")]));
         var resetsAll = by != account.Id && await factors.OfAsync(account.Id, CancellationToken.None) is not null;
         return (
             CreateProtector().Protect(Content(account) + (resetsAll ? AllFactors : ""), Uuid7.TimeOf(result.Ids[0]) + Lifetime),
@@ -49,9 +53,8 @@ public sealed class PasswordResets(
         );
     }
 
-    /// <summary>Changes the password and ends all sessions; null if the code is invalid, expired or already used.</summary>
-    /// <param name="revokesTokens">Also revokes all API tokens.</param>
-    public async Task<WriteResult?> RedeemAsync(string? code, string password, bool revokesTokens, CancellationToken cancel)
+    /// <summary>Changes the password and ends the other ways in; null if the code is invalid, expired or already used.</summary>
+    public async Task<WriteResult?> RedeemAsync(string? code, string password, CancellationToken cancel)
     {
         if (await OwnerAsync(code, cancel) is not var (account, resetsAll, isMailed))
             return null;
@@ -63,7 +66,7 @@ public sealed class PasswordResets(
         // The password changes last. If an earlier step fails, the code can be used again.
         if (resetsAll)
             await factors.TurnOffAsync(account.Id, cancel);
-        return await registration.SetPasswordAsync(account.Id, password, revokesTokens, cancel);
+        return await registration.SetPasswordAsync(account.Id, password, Ending.Everything, cancel);
     }
 
     /// <summary>The account whose password a code can change; null if the code is invalid, expired or already used.</summary>
@@ -100,7 +103,7 @@ public sealed class PasswordResets(
     }
 
     /// <summary>The time of a code leads to its entry in the log. Null if there is none, or if the code has ended with its
-    /// creator. A code with a time in the future expires by its date.</summary>
+    /// creator or address. A code with a time in the future expires by its date.</summary>
     private async Task<bool?> IsMailedAsync(Guid account, DateTimeOffset created, CancellationToken cancel)
     {
         var logged = await decisions.HistoryAsync(account, DecisionProperty.Reset, cancel);
@@ -113,8 +116,17 @@ public sealed class PasswordResets(
         foreach (var entry in nearest?.AsEnumerable() ?? [])
             if (await acts.StateOfAsync(entry.Id, cancel) is not null)
                 return null;
-        return nearest?.All(d => d.ById == account);
+        if (nearest is null)
+            return null;
+        if (nearest.Any(d => d.ById != account))
+            return false;
+        var address = await rows.FindAsync<AddressRow>(RowOrder.MailAddresses, new { account }, cancel);
+        return address is null || nearest.All(link => WentTo(link, address.Id)) ? true : null;
     }
+
+    /// <summary>An entry that names no address is about the one that the account had at that time.</summary>
+    private static bool WentTo(Decision link, Guid address) =>
+        link.Value.Length > 0 ? link.Value == DecisionProperty.IdText(address) : !RowOrder.IsAfter(address, link.Id);
 
     private ExpiringTokens CreateProtector() => protection.For("password-reset");
 
@@ -122,6 +134,8 @@ public sealed class PasswordResets(
     {
         // A used code must stay invalid if the new password is removed later. Both end all sessions.
         var old = account.PasswordHash ?? $"{account.SignedOutAt?.ToUnixTimeMilliseconds()}";
-        return $"{account.Id:N} {Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(old)))}";
+        return $"{account.Id:N} {Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(old + account.Basis)))}";
     }
+
+    private sealed record AddressRow(Guid Id);
 }

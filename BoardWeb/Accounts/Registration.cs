@@ -10,12 +10,11 @@ using Connect.Node.Security;
 
 namespace Connect.BoardWeb.Accounts;
 
-/// <summary>Creates accounts, checks sign-ins, changes passwords and ends all sessions.</summary>
+/// <summary>Creates accounts, checks sign-ins, and changes passwords.</summary>
 public sealed class Registration(
     AccountReader accounts,
     ApiTokens tokens,
-    AccountTokens accountTokens,
-    IEnumerable<IFurtherTokens> furtherTokens,
+    WaysIn ways,
     Passwords passwords,
     Admission admission,
     BlockedIdentities blocked,
@@ -53,23 +52,11 @@ public sealed class Registration(
     }
 
     /// <summary>Changes a password and ends all sessions of the account.</summary>
-    /// <param name="revokesTokens">Also revokes all API tokens.</param>
-    public async Task<WriteResult> SetPasswordAsync(Guid account, string password, bool revokesTokens, CancellationToken cancel)
+    public async Task<WriteResult> SetPasswordAsync(Guid account, string password, Ending ending, CancellationToken cancel)
     {
         var hash = await passwords.HashAsync(password, cancel);
-        return await EndSessionsAsync(
-            account,
-            "the password was changed",
-            revokesTokens,
-            next => [new NewLoginKey(next(), account, hash)],
-            cancel
-        );
+        return await ways.EndAsync(account, ending, "the password was changed", next => [new NewLoginKey(next(), account, hash)], cancel);
     }
-
-    /// <summary>Ends all sessions of the account.</summary>
-    /// <param name="revokesTokens">Also revokes all API tokens.</param>
-    public Task<WriteResult> SignOutEverywhereAsync(Guid account, bool revokesTokens, CancellationToken cancel) =>
-        EndSessionsAsync(account, "", revokesTokens, _ => [], cancel);
 
     /// <summary>Changes a password after checking the old one. Known is false if the old one is wrong.</summary>
     public async Task<(bool Known, WriteResult? Result)> ChangePasswordAsync(
@@ -83,7 +70,7 @@ public sealed class Registration(
     {
         if (!await passwords.VerifyAsync(account.PasswordHash, old, request, cancel))
             return (false, null);
-        return (true, await SetPasswordAsync(account.Id, password, revokesTokens, cancel));
+        return (true, await SetPasswordAsync(account.Id, password, revokesTokens ? Ending.Tokens : Ending.OnlySessions, cancel));
     }
 
     /// <summary>Creates an account with further rows. <see cref="WriteResult.Existing"/> is set if the name exists on this node.</summary>
@@ -104,32 +91,6 @@ public sealed class Registration(
                 new NewDecision(next(), BoardSettings.Subject, BoardSettings.OwnerProperty, DecisionProperty.Yes, by, ""),
             ]
         );
-
-    /// <summary>Ends all sessions of the account.</summary>
-    /// <param name="more">Creates further rows of the same transaction.</param>
-    internal async Task<WriteResult> EndSessionsAsync(
-        Guid account,
-        string reason,
-        bool revokesTokens,
-        Func<Func<Guid>, IReadOnlyList<NewRow>> more,
-        CancellationToken cancel
-    )
-    {
-        var revoked = revokesTokens ? await accountTokens.OfAsync(account, int.MaxValue, cancel) : [];
-        List<Func<Guid, NewRow>> further = [];
-        foreach (var kind in revokesTokens ? furtherTokens : [])
-            further.AddRange(await kind.RevocationsAsync(account, cancel));
-        return await writes.WriteAsync(
-            new(next =>
-                [
-                    .. more(next),
-                    .. revoked.Select(token => new NewApiTokenGrant(next(), token.Id, "")),
-                    .. further.Select(revocation => revocation(next())),
-                    new NewDecision(next(), account, DecisionProperty.SignedOut, "", account, reason),
-                ]
-            )
-        );
-    }
 
     /// <summary>The write of a new account with further rows.</summary>
     internal static Write New(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more)

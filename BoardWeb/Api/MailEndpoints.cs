@@ -40,6 +40,7 @@ public sealed record SubscriptionsItem(bool Posts, bool Summary, bool Announceme
 /// <param name="Notifications">True if each unseen message, mention and reply is sent by email.</param>
 /// <param name="Subscriptions">The other kinds of email that you get.</param>
 /// <param name="Paused">True if emails could not be delivered, so only links are sent. Resume them on the page /account/mail.</param>
+/// <param name="RequestedAddress">The address that replaces the confirmed one as soon as its link is used; null if there is none.</param>
 public sealed record MailItem(
     string? Address,
     bool Confirmed,
@@ -47,7 +48,8 @@ public sealed record MailItem(
     bool Sends,
     bool Notifications,
     SubscriptionsItem Subscriptions,
-    bool Paused
+    bool Paused,
+    string? RequestedAddress
 );
 
 /// <summary>The result of a change.</summary>
@@ -67,6 +69,8 @@ internal static class MailEndpoints
             .AddSingleton<MailComposer>()
             .AddSingleton<AccessMails>()
             .AddSingleton<RequestedMails>();
+        services.AddSingleton<AddressRequests>().AddSingleton<IFurtherTokens>(p => p.GetRequiredService<AddressRequests>());
+        services.AddHostedService<CredentialMails>();
         services.AddSingleton<MailRelay>().AddSingleton<MailIds>().AddSingleton<MailLogo>().AddSingleton<DigestComposer>();
         services.AddSingleton<PausedAddresses>().AddSingleton(PausedAddresses.Notice).AddSingleton(AccountModeration.Admitted);
         services.AddSingleton<MailLogReader>().AddSingleton<MailLog>().AddHostedService(p => p.GetRequiredService<MailLog>());
@@ -137,7 +141,9 @@ internal static class MailEndpoints
         if (address is not null)
             await reads.LogAsync(call.User, call.Cancel);
         var isPaused = await paused.IsPausedAsync(call.Me, call.Cancel);
-        return Results.Ok(new MailItem(address, choice.Confirmed, choice.Digest, requestedMails.IsSetUp, each, subscribed, isPaused));
+        return Results.Ok(
+            new MailItem(address, choice.Confirmed, choice.Digest, requestedMails.IsSetUp, each, subscribed, isPaused, choice.Requested)
+        );
     }
 
     private static async Task<IResult> Give(MailAddressBody body, ApiCall call, AccountReader accounts, RequestedMails requestedMails)
@@ -153,9 +159,9 @@ internal static class MailEndpoints
     private static async Task<IResult> Confirm(MailConfirmBody body, ApiCall call, MailAddresses addresses, MailTokens tokens)
     {
         var me = call.Me;
-        if (tokens.OfConfirming(body.Token) is not { } given || given.Account != me)
+        if (await tokens.OfConfirmingAsync(body.Token, call.Cancel) is not { } given || given.Account.Id != me)
             return Invalid(
-                ("token", "This token is not valid: it is older than 24 hours, or was not sent to you. Set your email address again.")
+                ("token", "This token is not valid: it has expired, was revoked, or was not sent to you. Set your email address again.")
             )!;
         return await addresses.ConfirmAsync(me, given.Address, call.Cancel) is { } result
             ? Changed(call, result)

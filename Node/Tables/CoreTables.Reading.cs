@@ -1,3 +1,4 @@
+using Connect.Node.Decisions;
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -79,6 +80,21 @@ public static partial class CoreTables
         Erasure = [],
         Move = Move.Stays,
         Followed = [],
+        Grants = "x.address <> ''",
+    };
+
+    public static readonly Table AddressRequest = new()
+    {
+        Name = "address_request",
+        Step = CredentialKinds.Step,
+        Columns = [Id("account_id"), Text("address", 254).Words(), Id("replaces_id")],
+        Key = ["account_id"],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
         Grants = "x.address <> ''",
     };
 

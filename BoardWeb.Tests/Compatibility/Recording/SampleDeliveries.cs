@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Mailings;
 using Connect.BoardWeb.Tests.Integrations.Callbacks;
@@ -34,7 +35,8 @@ internal static class SampleDeliveries
         await using var sink = SmtpSink.Start(authentication: false);
         await using var sender = await StartSenderAsync(board.Stage, sink, CallbackStage.WithoutDelay);
         await sender.Service<MailAddresses>().GiveAsync(carla.Id, Address);
-        await CallAsync(carla.Token, "POST mail/confirm", new { token = sender.Service<MailTokens>().ForConfirming(carla.Id, Address) });
+        var account = await sender.Service<AccountReader>().FindAsync(carla.Id, default);
+        await CallAsync(carla.Token, "POST mail/confirm", new { token = sender.Service<MailTokens>().ForConfirming(account!, Address) });
         await CallAsync(carla.Token, "PUT mail/notifications", new { enabled = false });
         await CallAsync(carla.Token, "PUT mail/notifications", new { enabled = true });
         await CallAsync(carla.Token, "POST push/devices", push.Subscribe().Json);

@@ -57,6 +57,7 @@ internal static class Things
         ["passkey"] = ("passkey", "id", Any),
         ["device"] = ("push_device", "device_id", Any),
         ["address"] = ("mail_address", "address", (_, row) => row["address"] != ""),
+        ["request"] = ("address_request", "address", (_, row) => row["address"] != ""),
         ["pause"] = ("mail_pause", "id", Any),
         ["heldGrant"] = ("held_grant", "act_id", Any),
         ["hook"] = ("hook", "hook_id", Any),

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Tests.Histories.Acting.Rules;
 using Connect.BoardWeb.Tests.Stage;
@@ -83,9 +84,13 @@ internal sealed partial class Values(ActingBoard board, Func<List<Row>, bool, Ro
                 SHA256.HashData(Encoding.UTF8.GetBytes($"one\n{ThingOf(hole)["question"]}\nTea"))
             )[..32],
             ("invitation", "code") => board.InvitationCodes.GetValueOrDefault(ThingOf(hole)["id"], "unknown"),
-            ("address", "confirming") => node.Service<MailTokens>()
-                .ForConfirming(Guid.Parse(ThingOf(hole)["account_id"]), ThingOf(hole)["address"]),
-            ("address", "unsubscribing") => node.Service<MailTokens>().ForEndingNotifications(Guid.Parse(ThingOf(hole)["account_id"])),
+            ("request", "confirming") => node.Service<MailTokens>()
+                .ForConfirming(
+                    (await node.Service<AccountReader>().FindAsync(Guid.Parse(ThingOf(hole)["account_id"]), default))!,
+                    ThingOf(hole)["address"]
+                ),
+            ("address", "unsubscribing") => node.Service<MailTokens>()
+                .ForEndingNotifications(Guid.Parse(ThingOf(hole)["account_id"]), ThingOf(hole)["address"]),
             ([>= 'A' and <= 'Z', ..] name, _) => $"{Guid.Parse(state.Rows.With("account", "name", name).First()["id"])}",
             _ => throw new FormatException($"An attempt has the unknown hole {hole}."),
         };

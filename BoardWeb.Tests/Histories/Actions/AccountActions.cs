@@ -33,12 +33,20 @@ internal static class AccountActions
         await s.SendAsync(second, $"POST /t/{topic.Id}/{""}", ("body", "My name will change."));
     }
 
-    [Action(3)]
+    [Action(2)]
     public static async Task SignOut(Scene s)
     {
         var who = s.User();
-        await s.SendAsync(who, s.Either($"POST /signout", $"POST /account?handler=everywhere"));
+        await s.SendAsync(who, $"POST /signout");
         await SignInAgain(s, who);
+    }
+
+    [Action(1)]
+    public static async Task SignOutEverywhere(Scene s)
+    {
+        var who = s.User();
+        await s.SendAsync(who, $"POST /account?handler=everywhere");
+        await ReplaceAllLogins(s, who);
     }
 
     [Action(1)]
@@ -58,7 +66,7 @@ internal static class AccountActions
         var who = s.User();
         var code = (await s.SendAsync(s.Administrator, $"POST /api/v1/accounts/{who.Id}/reset"))["code"];
         await s.SendAsync(new(who.Name), $"POST /reset", ("name", who.Name), ("code", code), ("password", who.Password));
-        await SignInAgain(s, who);
+        await ReplaceAllLogins(s, who);
     }
 
     [Action(1)]
@@ -169,6 +177,13 @@ internal static class AccountActions
     }
 
     private static async Task<string> IdOf(Scene s, Person who) => (await s.GetAsync(who, "/signin")).Find("href=\"/u/([^\"]+)");
+
+    private static async Task ReplaceAllLogins(Scene s, Person who)
+    {
+        await SignInAgain(s, who);
+        End(s, who.Program);
+        await MakeToken(s, who);
+    }
 
     private static async Task MakeToken(Scene s, Person who)
     {

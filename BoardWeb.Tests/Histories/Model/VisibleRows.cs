@@ -18,7 +18,7 @@ internal sealed partial class VisibleRows
     /// <summary>The properties of an account that only its owner and moderators see.</summary>
     private static readonly string[] OfStanding =
     [
-        .. "read-only refused token reset signed-out imported".Split(' '),
+        .. "read-only refused token reset signed-out secrets-revoked imported".Split(' '),
         .. "warned address-shown address-searched addresses-exported announced".Split(' '),
     ];
 
@@ -34,7 +34,7 @@ internal sealed partial class VisibleRows
         ("language_choice", Private),
         ("provider_check", (v, row) => Private(v, row) ?? If(v._sight.Administers, row)),
         ("used_code wrong_password", (_, _) => null),
-        ("login_key api_token external_login passkey passkey_use second_factor begun_session ended_session", Private),
+        ("login_key external_login passkey passkey_use second_factor begun_session ended_session", Private),
         ("blocked_identity", (_, _) => null),
         ("act sign_up", (v, row) => If(v._sight.Moderates, row)),
         ("held_grant", (v, row) => If(v._sight.Administers, row)),
@@ -45,12 +45,13 @@ internal sealed partial class VisibleRows
         ("read_mark", (v, row) => Private(v, row) ?? If(row["account_id"] == $"{IdNotes.Account:N}", row)),
         ("mail_address", (v, row) => Private(v, row) ?? If(v._sight.Administers, Masked(row))),
         ("mail_choice digest_choice digest_sent callback notice_date", Private),
-        ("mail_pause", Private),
+        ("mail_pause address_request", Private),
         ("mail_log sent_alert", (v, row) => If(v._sight.Administers, row)),
         ("mail_subscription mailing_sent", Private),
         ("announcement announcement_file", (v, row) => If(v._sight.Administers, row)),
         ("push_device", (v, row) => Private(v, row) ?? If(v._known.Contains(row["device_id"]), Anonymous(row, "account_id"))),
-        ("api_token_grant", (v, row) => If(v._rows.Find("api_token", row["token_id"])?["account_id"] == v._sight.Me, row)),
+        ("api_token", (v, row) => If(v.KnowsToken(row["id"]), row)),
+        ("api_token_grant", (v, row) => If(v.KnowsToken(row["token_id"]), row)),
         ("hook hook_option hook_delivery old_forum old_address", (v, row) => If(v._sight.Administers, row)),
         ("decision", (v, row) => v.Decision(row)),
         ("last_visit", (v, row) => If(v._sight.Administers, row)),
@@ -346,4 +347,11 @@ internal sealed partial class VisibleRows
     /// <summary>Only the documents of galleries name thumbnails and originals.</summary>
     private bool SeesContent(string id) =>
         _linked.Contains(id) || _rows.With("file", "content_id", id).Concat(_rows.With("file", "shown_id", id)).Any(f => SeesFile(f["id"]));
+
+    /// <summary>People see their own tokens, and those that they have created for others.</summary>
+    private bool KnowsToken(string id) =>
+        _rows.Find("api_token", id)?["account_id"] == _sight.Me
+        || _rows
+            .With("decision", "value", id)
+            .Any(gift => gift["author_id"] == _sight.Me && gift["property"] is "token" or "program-token");
 }

@@ -84,11 +84,7 @@ public sealed class CallbackStage : IAsyncLifetime
         var token = await Ring.A.OwnTokenAsync(account, unlimited: true);
         var person = new Called(account, token, address ?? $"{account.Id:N}@reader.example", Push.Subscribe());
         await Ring.A.Service<MailAddresses>().GiveAsync(account.Id, person.Address);
-        await CallAsync(
-            "POST mail/confirm",
-            new { token = Ring.A.Service<MailTokens>().ForConfirming(account.Id, person.Address) },
-            person
-        );
+        await CallAsync("POST mail/confirm", new { token = Ring.A.Service<MailTokens>().ForConfirming(account, person.Address) }, person);
         await CallAsync("POST push/devices", person.Device.Json, person);
         return person;
     }

@@ -337,7 +337,7 @@ public sealed partial class DigestTests(MariaDbStage withoutMail)
             (
                 await ann.PostAsJsonAsync(
                     "/api/v1/mail/confirm",
-                    new { token = stage.A.Service<MailTokens>().ForUnsubscribing(Guid.NewGuid()) }
+                    new { token = stage.A.Service<MailTokens>().ForUnsubscribing(Guid.NewGuid(), "one@reader.example") }
                 )
             ).StatusCode
         ); // a token for another purpose

@@ -126,6 +126,7 @@ public sealed class MailingTests : IAsyncLifetime
         var group = (await _stage.CallAsync("POST groups", new { name = "crew" })).GetProperty("id").GetGuid();
         await _stage.CallAsync($"PATCH groups/{group}/members", new { add = new[] { ann, banned, unconfirmed }.Select(p => p.Account.Id) });
         await _stage.CallAsync($"PUT accounts/{banned.Account.Id}/ban", new { until = DateTimeOffset.UtcNow.AddDays(1), reason = "spam" });
+        await A.Service<MailAddresses>().RemoveAsync(unconfirmed.Account.Id, default);
         await A.Service<MailAddresses>().GiveAsync(unconfirmed.Account.Id, "new@reader.example");
         await _stage.CallAsync($"PUT accounts/{(await _stage.PersonAsync()).Account.Id}/merge", new { into = ann.Account.Id });
         using var owner = await OwnerAsync(A);

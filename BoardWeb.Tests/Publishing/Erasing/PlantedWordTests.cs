@@ -296,6 +296,7 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
                 new(next =>
                     [
                         new NewRow(next(), CoreTables.MailAddress, [ann.Id, $"{_words["MailAddressBody.address"]}@example.org", false]),
+                        new NewRow(next(), CoreTables.AddressRequest, [ann.Id, $"{_words["MailAddressBody.address"]}@example.net", link]),
                         new NewRow(next(), CoreTables.SignUpAnswer, [ann.Id, "Which boat?", _words["sign_up_answer.answer"]]),
                         new NewRow(link, CoreTables.Invitation, [ben.Id, new byte[32], "", label, 1L, 1, null, Guid.Empty]),
                         new NewRow(next(), CoreTables.InvitationMail, [link, _words["invitation_mail.address"], "en", "due"]),

@@ -21,7 +21,7 @@ public sealed class SecondFactors(
     ChangeFeed feed,
     WriteBatcher writes,
     IWriteState gate,
-    Registration registration,
+    WaysIn ways,
     WrongPasswords wrongCodes,
     IDataProtectionProvider protection,
     TimeProvider time
@@ -70,7 +70,7 @@ public sealed class SecondFactors(
         if (OneTimeCodes.StepOf(secret, code, time.GetUtcNow()) is not { } step)
             return null;
         var (codes, encrypted) = (OneTimeCodes.NewRecoveryCodes(), _protector.Protect(secret));
-        return (codes, await registration.EndSessionsAsync(account, "another second factor", revokesTokens: false, Rows, cancel));
+        return (codes, await ways.EndAsync(account, Ending.OnlySessions, "another second factor", Rows, cancel));
 
         NewRow[] Rows(Func<Guid> next)
         {

@@ -90,6 +90,7 @@ internal static class ActRecording
             "decision" => OfDecision(act, created),
             "api_token" => OfAccount(gives: true),
             "calendar_address" => OfAccount(gives: row.Is("usable")),
+            "address_request" => OfAccount(gives: row["address"] is not ""),
             "api_token_grant" when !IsNew("token_id") => act with
             {
                 Subject = row.IdIn("token_id"),

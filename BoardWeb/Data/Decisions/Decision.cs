@@ -34,7 +34,11 @@ public static class DecisionProperty
     /// <summary>Account: ends all sessions that began before the decision. The value is empty.</summary>
     public const string SignedOut = CredentialKinds.SignedOut;
 
-    /// <summary>Account: a password reset code was created. The value is empty.</summary>
+    /// <summary>Account: ends the links, codes and reply addresses that were made before the decision. The value is empty.</summary>
+    public const string SecretsRevoked = CredentialKinds.SecretsRevoked;
+
+    /// <summary>Account: a password reset code was created. For a link, the value is the id of the row with the address to which it went,
+    /// as <see cref="IdText"/>. It is empty for other codes, and for links from before schema step 30.</summary>
     public const string Reset = CredentialKinds.Reset;
 
     /// <summary>Account: its new name, as <see cref="NameQueries.ValueOf"/>.</summary>

@@ -131,9 +131,44 @@ internal static class Delegation
                 .Select(Ids.Of),
         ];
 
+    /// <summary>The tokens of an account that outlast a reset: those of a program, and the first one of a first administrator. If that
+    /// was revoked and the account has no other sign-in method, the tokens that serve as its password take its place.</summary>
+    public static HashSet<Guid> Lasting(ChangeFeed feed, DbConnection connection, Guid account)
+    {
+        var first = $"(SELECT MIN(o.id) FROM api_token o WHERE o.account_id = a.id AND {ValidId.Is("o.id")})";
+        var hasScopes =
+            "EXISTS (SELECT 1 FROM api_token_grant g WHERE g.token_id = t.id AND g.scopes NOT LIKE '%unrestricted' AND "
+            + $"{RowOrder.Grants.IsLatest("g")})";
+        var sql = $"""
+            SELECT t.id FROM account a JOIN api_token t ON t.account_id = a.id
+            WHERE a.id = @me AND (NOT {IsPerson(feed, "AND s.id < t.id")}
+              OR {IsFounder} AND (t.id = {first} OR {IsRevoked(first)} AND NOT {HasSignInMethod} AND NOT {hasScopes}))
+            """;
+        return [.. connection.QueryOnce<byte[]>(sql, account).Select(Ids.Of)];
+    }
+
+    /// <summary>The tokens that an account has created for other open accounts, and that are not revoked, the latest first.</summary>
+    public static List<(Guid Id, string Label, Guid Account, string Name)> GivenBy(DbConnection connection, Guid giver, int limit)
+    {
+        var sql = $"""
+            SELECT t.id, t.label, a.id, {NameQueries.Shown("a")} FROM decision d
+              STRAIGHT_JOIN api_token t ON t.id = UNHEX(d.value) AND t.account_id = d.subject_id
+              STRAIGHT_JOIN account a ON a.id = t.account_id
+            WHERE {IsAboutToken} AND d.author_id = @me AND a.id <> @me AND {ValidId.Is("t.id")} AND {NameQueries.IsOpen("a.id")}
+              AND NOT {IsRevoked("t.id")}
+            ORDER BY t.id DESC LIMIT {limit}
+            """;
+        return connection
+            .QueryOnce<(byte[] Id, string Label, byte[] Account, string Name)>(sql, giver)
+            .ConvertAll(row => (Ids.Of(row.Id), row.Label, Ids.Of(row.Account), row.Name));
+    }
+
     /// <summary>The first administrator, and the accounts that operators have created in its place, the earliest first.</summary>
     public static List<Guid> Founders(DbConnection connection) =>
         connection.QueryOnce<byte[]>($"SELECT a.id FROM account a WHERE {IsFounder} ORDER BY a.id").ConvertAll(Ids.Of);
+
+    private static string IsRevoked(string token) =>
+        $"EXISTS (SELECT 1 FROM api_token_grant g WHERE g.token_id = {token} AND g.scopes = '' AND {RowOrder.Grants.IsLatest("g")})";
 
     /// <param name="sessions">Conditions for the sessions <c>s</c> that count.</param>
     private static string IsPerson(ChangeFeed feed, string sessions) =>

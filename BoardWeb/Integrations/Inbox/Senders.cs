@@ -11,7 +11,7 @@ using Dapper;
 namespace Connect.BoardWeb.Integrations.Inbox;
 
 /// <summary>An account with an address that is in use.</summary>
-/// <param name="State">It changes with each ban and each new address, and never returns to an earlier value.</param>
+/// <param name="State">It changes with each ban, address and <see cref="AccountView.Basis"/>, and never changes back.</param>
 public sealed record Sender(AccountView Account, string Address, string State)
 {
     public ReplySecret SecretFor(InboxSettings inbox, Guid subject) => ReplySecret.Of(inbox.Key, subject, Account.Id, State);
@@ -49,7 +49,7 @@ public sealed class Senders(
             cancel
         );
         return MailAddressForm.IsValid(address)
-            ? new(account, address, $"{Ids.Of(row):N} {account.State[DecisionProperty.Banned]?.Id:N}")
+            ? new(account, address, $"{Ids.Of(row):N} {account.State[DecisionProperty.Banned]?.Id:N}{account.Basis}")
             : null;
     }
 

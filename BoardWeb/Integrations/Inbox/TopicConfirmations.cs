@@ -49,7 +49,7 @@ public sealed class TopicConfirmations(ExpiringTokens tokens, Senders senders)
     public string LinkTo(AskedTopic topic) =>
         $"/mail/topic?token={_tokens.Protect(JsonSerializer.Serialize(topic, Json), TimeSpan.FromDays(ValidDays))}";
 
-    /// <summary>Null if the token is not valid or has expired, or after a ban, a new address or the closing of the account.</summary>
+    /// <summary>Null if the token is not valid or has expired, or if <see cref="Sender.State"/> has changed.</summary>
     public async Task<(AskedTopic Topic, Sender Sender)?> FindAsync(string? token, CancellationToken cancel) =>
         Read(token) is { } topic && await senders.OfAsync(topic.Account, cancel) is { } sender && sender.State == topic.State
             ? (topic, sender)

@@ -28,7 +28,8 @@ public sealed class AccessMails(
                 || await accounts.FindAsync([account, by], CancellationToken.None) is not [var owner, var actor]
             )
                 return;
-            if (!outbox.TryPost(async cancel => await mail.MakeAsync(owner, address, null, () => LetterOf(property, actor.Name), cancel)))
+            Letter Write() => LetterOf(() => AccountNotices.TextOf(property, actor.Name));
+            if (!outbox.TryPost(async cancel => await mail.MakeAsync(owner, address, null, Write, cancel)))
                 log.LogWarning("Account {Account} gets no email about access to it, because too many emails wait.", account);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
@@ -37,10 +38,7 @@ public sealed class AccessMails(
         }
     }
 
-    private static Letter LetterOf(string property, string by)
-    {
-        return new(FixedText.Of(What), FixedText.Of(() => T["Letter.Access", What()])) { Action = new(T["YourAccount"], "/account") };
-
-        string What() => AccountNotices.TextOf(property, by);
-    }
+    /// <param name="what">What has happened, as a sentence without a full stop.</param>
+    internal static Letter LetterOf(Func<string> what) =>
+        new(FixedText.Of(what), FixedText.Of(() => T["Letter.Access", what()])) { Action = new(T["YourAccount"], "/account") };
 }

@@ -18,8 +18,7 @@ public sealed record DigestItem(string What, string Title, string Url, DateTimeO
 /// <param name="Name">The name of the recipient.</param>
 /// <param name="Items">The entries, latest first, at most <see cref="DigestComposer.MaxItems"/>.</param>
 /// <param name="HasMore">True if there are further entries.</param>
-/// <param name="Unsubscribe">The address to unsubscribe.</param>
-public sealed record Digest(string Name, string Frequency, IReadOnlyList<DigestItem> Items, bool HasMore, string Unsubscribe)
+public sealed record Digest(string Name, string Frequency, IReadOnlyList<DigestItem> Items, bool HasMore)
 {
     /// <summary>The maximum length of a title in a subject, in characters.</summary>
     private const int MaxInSubject = 80;
@@ -31,7 +30,6 @@ public sealed record Digest(string Name, string Frequency, IReadOnlyList<DigestI
             Items = [.. Items.Select(i => new LetterItem(i.Title, i.Url, i.Byline, null))],
             Action = HasMore ? new(T["Letter.AllNotifications"], "/notifications") : null,
             Because = T["DigestBecause", DigestFrequency.Words(Frequency)],
-            Unsubscribe = Unsubscribe,
         };
 
     private string Others()

@@ -58,13 +58,7 @@ public sealed class DigestComposer(
             },
             cancel
         );
-        return new(
-            account.Name,
-            frequency,
-            listed.ConvertAll(ItemOf),
-            items.Count > MaxItems || page.Next is not null,
-            $"/mail/unsubscribe?token={tokens.ForUnsubscribing(account.Id)}"
-        );
+        return new(account.Name, frequency, listed.ConvertAll(ItemOf), items.Count > MaxItems || page.Next is not null);
 
         DigestItem ItemOf(Notification item) =>
             new(item.Text, UserText.OneLine(item.Title), item.Address, item.At)
@@ -78,7 +72,8 @@ public sealed class DigestComposer(
         var language = await mail.LanguageOfAsync(account, null, CancellationToken.None);
         // The culture applies until the end of this async method.
         (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (language, language);
-        var message = await mail.MakeAsync(digest.ToLetter(mail.BoardName), digest.Name, address);
+        var unsubscribe = $"/mail/unsubscribe?token={tokens.ForUnsubscribing(account, address)}";
+        var message = await mail.MakeAsync(digest.ToLetter(mail.BoardName) with { Unsubscribe = unsubscribe }, digest.Name, address);
         // Both sides of a partition use the same Message-ID, so some mail servers drop the duplicate.
         message.MessageId = ids.Of($"digest-{period}-{account:N}", address);
         return message;

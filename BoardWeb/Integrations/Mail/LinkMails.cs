@@ -19,7 +19,7 @@ public sealed class LinkMails(MailComposer mail, MailTokens tokens)
             () =>
                 new(T["ConfirmMailSubject"], T["ConfirmLinkMail", account.Name, mail.BoardName])
                 {
-                    Action = new(T["ConfirmMine"], $"/mail/confirm?token={tokens.ForConfirming(account.Id, address)}"),
+                    Action = new(T["ConfirmMine"], $"/mail/confirm?token={tokens.ForConfirming(account, address)}"),
                     Because = T["ConfirmLinkMailEnd", mail.BoardName],
                 },
             cancel

@@ -19,6 +19,15 @@ public sealed record MailPreferences(string Address, bool Confirmed, string Dige
 {
     /// <summary>The address to which emails can be sent; null if there is none.</summary>
     public string? ConfirmedAddress => Confirmed && Address.Length > 0 ? Address : null;
+
+    /// <summary>The id of the row with <see cref="Address"/>; null if there is none.</summary>
+    public Guid? Row { get; init; }
+
+    /// <summary>The address that replaces the confirmed one as soon as it is confirmed itself; null if there is none.</summary>
+    public string? Requested { get; init; }
+
+    /// <summary>The address that a link can confirm; null if there is none.</summary>
+    public string? Awaited => Confirmed || Address.Length == 0 ? Requested : Address;
 }
 
 /// <summary>An account that gets digests.</summary>
@@ -27,12 +36,13 @@ public sealed record Subscriber(Guid Account, string Address, string Frequency, 
 
 /// <summary>
 /// Reads and saves email addresses and digest settings. The latest row of an account is valid. Before an address is confirmed, only the
-/// confirmation email is sent to it.
+/// confirmation email is sent to it, and it replaces no confirmed one.
 /// </summary>
 public sealed class MailAddresses(
     BoardDatabase database,
     ChangeFeed feed,
     WriteBatcher writes,
+    AddressRequests requests,
     MailChoices choices,
     Admission admission,
     BlockedIdentities blocked,
@@ -46,22 +56,29 @@ public sealed class MailAddresses(
 
     /// <summary>An SQL condition: the board can write to the address <c>m</c> without being asked. An imported one waits for the first
     /// sign-in, so that a trial import sends nothing.</summary>
-    public static string IsInUse(ChangeFeed feed) =>
-        $"m.confirmed AND {Latest} AND (m.node <> {ImportedRow.Origin} "
-        + $"OR EXISTS (SELECT 1 FROM account a WHERE a.id = m.account_id AND {Delegation.IsUsed(feed)}))";
+    public static string IsInUse(ChangeFeed feed) => IsInUse(feed, Latest);
 
-    /// <summary>The address of an account if it <see cref="IsInUse"/>; else null.</summary>
-    public Task<string?> InUseAsync(Guid account, CancellationToken cancel) =>
-        database.ReadAsync(
-            c =>
-                c.QueryFirstOrDefault<string?>(
-                    $"SELECT m.address FROM mail_address m WHERE m.account_id = @account AND m.address <> '' AND {IsInUse(feed)}",
-                    new { account = Ids.Bytes(account) }
-                ),
+    /// <summary>The address of an account if it <see cref="IsInUse(ChangeFeed)"/>; else null.</summary>
+    public Task<string?> InUseAsync(Guid account, CancellationToken cancel) => InUseAsync(account, Latest, cancel);
+
+    /// <summary>The address that was in use before this row replaced it; null if there was none.</summary>
+    public Task<string?> ReplacedByAsync(NewMailAddress row, CancellationToken cancel) =>
+        InUseAsync(
+            row.Account,
+            RowOrder.MailAddresses.IsLatest("m", m => $"({m}.node = {ImportedRow.Origin} OR {m}.id < 0x{row.Id:N})"),
             cancel
         );
 
-    public Task<MailPreferences> OfAsync(Guid account, CancellationToken cancel) => database.ReadAsync(c => Of(c, account), cancel);
+    public async Task<MailPreferences> OfAsync(Guid account, CancellationToken cancel)
+    {
+        var choice = await database.ReadAsync(c => Of(c, account), cancel);
+        return choice is { Confirmed: true, Row: { } row }
+            ? choice with
+            {
+                Requested = await requests.OfAsync(account, row, cancel),
+            }
+            : choice;
+    }
 
     /// <summary>
     /// True if another confirmation email can be sent, for this account and to this address (<see cref="MailRules.MaxConfirmations"/>).
@@ -76,14 +93,15 @@ public sealed class MailAddresses(
                     address,
                     since = Ids.Bytes(Uuid7.LowestAt(time.GetUtcNow().AddDays(-1))),
                 };
-                return c.ExecuteScalar<long>(
-                        "SELECT COUNT(*) FROM mail_address WHERE account_id = @account AND id > @since AND NOT confirmed AND address <> ''",
-                        parameters
-                    ) < MailRules.MaxConfirmations
-                    && c.ExecuteScalar<long>(
-                        "SELECT COUNT(*) FROM mail_address WHERE LOWER(address) = LOWER(@address) AND id > @since AND NOT confirmed",
-                        parameters
-                    ) < MailRules.MaxConfirmations;
+                return IsRare("account_id = @account") && IsRare("LOWER(address) = LOWER(@address)");
+
+                bool IsRare(string which)
+                {
+                    var recent = $"{which} AND id > @since AND address <> ''";
+                    var changes = feed.Has(CoreTables.AddressRequest) ? $"(SELECT COUNT(*) FROM address_request WHERE {recent})" : "0";
+                    var sql = $"SELECT COUNT(*) + {changes} FROM mail_address WHERE {recent} AND NOT confirmed";
+                    return c.ExecuteScalar<long>(sql, parameters) < MailRules.MaxConfirmations;
+                }
             },
             cancel
         );
@@ -98,19 +116,28 @@ public sealed class MailAddresses(
         return await MayAskAsync(account, address, cancel) ? null : T["MailAskedTooOften", MailRules.MaxConfirmations];
     }
 
-    /// <summary>Saves an unconfirmed address.</summary>
-    public Task<WriteResult> GiveAsync(Guid account, string address) =>
-        writes.WriteAsync(new(next => [new NewMailAddress(next(), account, address, false)]));
+    /// <summary>Saves an unconfirmed address. A confirmed one stays until the new one is confirmed.</summary>
+    /// <exception cref="NodeBusyException">There is a confirmed address, and a member's release would drop it.</exception>
+    public async Task<WriteResult> GiveAsync(Guid account, string address) =>
+        await writes.WriteAsync(
+            await database.ReadAsync(c => Of(c, account), CancellationToken.None) is { ConfirmedAddress: not null, Row: { } row }
+                ? new(next => [new NewAddressRequest(next(), account, address, row)])
+                : new(next => [new NewMailAddress(next(), account, address, false)])
+        );
 
-    /// <summary>Confirms an address; null if the account has another address now, or none, or if the address is blocked.</summary>
+    /// <summary>Keeps the confirmed address, and forgets the one that was to replace it.</summary>
+    public async Task<WriteResult> WithdrawAsync(Guid account, CancellationToken cancel) =>
+        await requests.RevocationsAsync(account, cancel) is [var withdrawal]
+            ? await writes.WriteAsync(new(next => [withdrawal(next())]))
+            : Unchanged(account);
+
+    /// <summary>Confirms an address; null if the account waits for another address now, or none, or if the address is blocked.</summary>
     public async Task<WriteResult?> ConfirmAsync(Guid account, string address, CancellationToken cancel)
     {
         using var acting = Actors.OfProof(account).Begin();
         var choice = await OfAsync(account, cancel);
-        if (choice.Address != address)
-            return null;
-        if (choice.Confirmed)
-            return Unchanged(account);
+        if (choice.Awaited != address)
+            return choice.ConfirmedAddress == address ? Unchanged(account) : null;
         if (await blocked.HasAddressAsync(address, account, cancel))
             return null;
         await choices.WelcomeAsync(account, cancel);
@@ -146,16 +173,30 @@ public sealed class MailAddresses(
                 .Select(r => new Subscriber(Ids.Of(r.Account), r.Address, r.Frequency, Ids.Of(r.Row))),
         ];
 
+    private static string IsInUse(ChangeFeed feed, string isLatest) =>
+        $"m.confirmed AND {isLatest} AND (m.node <> {ImportedRow.Origin} "
+        + $"OR EXISTS (SELECT 1 FROM account a WHERE a.id = m.account_id AND {Delegation.IsUsed(feed)}))";
+
+    private Task<string?> InUseAsync(Guid account, string isLatest, CancellationToken cancel) =>
+        database.ReadAsync(
+            c =>
+                c.QueryFirstOrDefault<string?>(
+                    $"SELECT m.address FROM mail_address m WHERE m.account_id = @account AND m.address <> '' AND {IsInUse(feed, isLatest)}",
+                    new { account = Ids.Bytes(account) }
+                ),
+            cancel
+        );
+
     private static MailPreferences Of(DbConnection connection, Guid account)
     {
-        var address = LatestRows.Find<AddressRow>(connection, RowOrder.MailAddresses, new { account }) ?? new("", false);
+        var address = LatestRows.Find<AddressRow>(connection, RowOrder.MailAddresses, new { account });
         var digest = LatestRows.Find<DigestRow>(connection, Digests, new { account });
-        return new(address.Address, address.Confirmed, digest?.Frequency ?? DigestFrequency.Never);
+        return new(address?.Address ?? "", address?.Confirmed ?? false, digest?.Frequency ?? DigestFrequency.Never) { Row = address?.Id };
     }
 
     private static WriteResult Unchanged(Guid account) => new([], account, "", 0, true);
 
-    private sealed record AddressRow(string Address, bool Confirmed);
+    private sealed record AddressRow(Guid Id, string Address, bool Confirmed);
 
     private sealed record DigestRow(string Frequency);
 }

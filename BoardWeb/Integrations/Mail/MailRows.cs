@@ -8,6 +8,11 @@ namespace Connect.BoardWeb.Integrations.Mail;
 public sealed record NewMailAddress(Guid Id, Guid Account, string Address, bool Confirmed)
     : NewRow(Id, CoreTables.MailAddress, [Account, Address, Confirmed]);
 
+/// <param name="Address">Empty if the request was withdrawn.</param>
+/// <param name="Replaces">The id of the row with the confirmed address.</param>
+public sealed record NewAddressRequest(Guid Id, Guid Account, string Address, Guid Replaces)
+    : NewRow(Id, CoreTables.AddressRequest, [Account, Address, Replaces]);
+
 /// <param name="Frequency">One of <see cref="DigestFrequency.All"/>.</param>
 public sealed record NewDigestChoice(Guid Id, Guid Account, string Frequency) : NewRow(Id, CoreTables.DigestChoice, [Account, Frequency]);
 

@@ -109,8 +109,8 @@ public sealed class MailSubscriptions(
     }
 
     /// <summary>The link that ends one kind with one click.</summary>
-    public string LinkToEnd(Guid account, string kind) =>
-        $"{settings.MailLinksBegin()}/mail/unsubscribe?token={tokens.ForEndingSubscription(account, kind)}";
+    public string LinkToEnd(Guid account, string kind, string address) =>
+        $"{settings.MailLinksBegin()}/mail/unsubscribe?token={tokens.ForEndingSubscription(account, kind, address)}";
 
     private async Task<Dictionary<Guid, Guid>> ReadListReadersAsync()
     {

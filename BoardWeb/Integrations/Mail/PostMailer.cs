@@ -31,7 +31,7 @@ public sealed class PostMailer(
         CancellationToken cancel
     )
     {
-        var letter = LetterOf(account.Id, call) with { TakesReplies = inbox.IsSetUp && call.Text.Length > 0 };
+        var letter = LetterOf(account.Id, address, call) with { TakesReplies = inbox.IsSetUp && call.Text.Length > 0 };
         var message = await composer.MakeAsync(letter, account.Name, address);
         if (call.List is var (channel, author))
             message.AddListHeaders(channel, T["PostMail.From", author, composer.BoardName], settings);
@@ -39,7 +39,7 @@ public sealed class PostMailer(
         return message;
     }
 
-    private Letter LetterOf(Guid account, CallbackMessage call)
+    private Letter LetterOf(Guid account, string address, CallbackMessage call)
     {
         var letter = new Letter($"{(call.IsFirst ? "" : "Re: ")}[{composer.BoardName}] {call.Title}", call.What)
         {
@@ -50,12 +50,12 @@ public sealed class PostMailer(
             ? letter with
             {
                 Because = T["PostMail.BecauseFollowed", list.Channel.Title, composer.BoardName],
-                Unsubscribe = subscriptions.LinkToEnd(account, Subscription.Posts),
+                Unsubscribe = subscriptions.LinkToEnd(account, Subscription.Posts, address),
             }
             : letter with
             {
                 Because = T["PostMail.BecauseUnseen", composer.BoardName],
-                Unsubscribe = $"{settings.MailLinksBegin()}/mail/unsubscribe?token={tokens.ForEndingNotifications(account)}",
+                Unsubscribe = $"{settings.MailLinksBegin()}/mail/unsubscribe?token={tokens.ForEndingNotifications(account, address)}",
             };
     }
 }

@@ -86,7 +86,7 @@ public sealed class RequestedMails(
         var address = known.Address.Length == 0 && account.Id == NamedId.OfMailAuthor(typed) ? typed : known.ConfirmedAddress;
         if (MailRules.Fault(address) is not null || await ResetsAsync(account.Id, cancel) >= MailRules.MaxResets)
             return null;
-        var (code, _) = await resets.MakeAsync(account, account.Id);
+        var (code, _) = await resets.MakeAsync(account, account.Id, known.Row);
         return await mail.ResetAsync(account, address!, code, language, cancel);
     }
 

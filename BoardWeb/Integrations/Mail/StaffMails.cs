@@ -52,7 +52,7 @@ public sealed class StaffMails(
         var language = await composer.LanguageOfAsync(id, choice.Language, cancel);
         // The culture applies until the end of this async method.
         (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (language, language);
-        using var message = await composer.MakeAsync(LetterOf(id, waiting), account.Name, address);
+        using var message = await composer.MakeAsync(LetterOf(id, address, waiting), account.Name, address);
         var outcome = await sender.SendAsync(message, MailKind.Staff, id, cancel);
         if (outcome is MailOutcome.NotSent or MailOutcome.Deferred)
             return true;
@@ -70,7 +70,7 @@ public sealed class StaffMails(
         return await database.ReadAsync(c => c.QueryOnce<(int Kind, byte[] Id)>(queue.Waiting, queue.Viewer.Account), cancel);
     }
 
-    private Letter LetterOf(Guid account, List<(int Kind, byte[] Id)> waiting) =>
+    private Letter LetterOf(Guid account, string address, List<(int Kind, byte[] Id)> waiting) =>
         new($"[{composer.BoardName}] {T["StaffMail.Subject"]}", T["StaffMail.Lead", composer.BoardName])
         {
             Items =
@@ -82,7 +82,7 @@ public sealed class StaffMails(
             ],
             Action = new(T["StaffMail.Open"], "/moderation"),
             Because = T["StaffMail.Because"],
-            Unsubscribe = $"/mail/unsubscribe?token={tokens.ForEndingNotifications(account)}",
+            Unsubscribe = $"/mail/unsubscribe?token={tokens.ForEndingNotifications(account, address)}",
         };
 
     private static string TextOf(int kind, int count)

@@ -39,7 +39,7 @@ public sealed class MailingSender(
         using var message = await composer.MakeAsync(
             letter with
             {
-                Unsubscribe = subscriptions.LinkToEnd(account, mailing.Subscription),
+                Unsubscribe = subscriptions.LinkToEnd(account, mailing.Subscription, to.Address),
             },
             to.Account.Name,
             to.Address

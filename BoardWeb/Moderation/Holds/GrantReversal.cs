@@ -24,7 +24,8 @@ public sealed class GrantReversal(
 )
 {
     /// <summary>People simply repeat these. And administrators must not learn who is in a conversation.</summary>
-    public static bool IsFinal(Act grant) => grant.Kind is "begun_session" or "calendar_address" or "participant" or CredentialKinds.Reset;
+    public static bool IsFinal(Act grant) =>
+        grant.Kind is "begun_session" or "calendar_address" or "address_request" or "participant" or CredentialKinds.Reset;
 
     /// <summary>Null if the row allows no more than before. Empty if another one has replaced it.</summary>
     /// <param name="held">The rows that are held together with it.</param>
@@ -124,6 +125,7 @@ public sealed class GrantReversal(
             "login_key" when row["password_hash"] is not "" => before ?? row.With("password_hash", ""),
             "second_factor" => before ?? row.With("secret", "").With("recovery_hashes", ""),
             "mail_address" when row["address"] is not "" => before ?? row.With("address", "").With("confirmed", false),
+            "address_request" => row.With("address", ""),
             "hook" when row["state"] is "on" => before ?? row.With("state", "off"),
             "document" when row["body"] is not null => row.With("body", null),
             _ => null,

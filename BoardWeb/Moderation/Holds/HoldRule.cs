@@ -96,7 +96,14 @@ public static class HoldRule
     private static Guid? OwnerOfSession(Act end) => end.Row.IdIn("account_id") is var owner && owner != end.Row.Id ? owner : end.Account;
 
     private static bool IsWayIn(Act act) =>
-        act.Kind is "login_key" or "second_factor" or "mail_address" or "passkey" or "external_login" or CredentialKinds.Reset;
+        act.Kind
+            is "login_key"
+                or "second_factor"
+                or "mail_address"
+                or "address_request"
+                or "passkey"
+                or "external_login"
+                or CredentialKinds.Reset;
 
     /// <summary>A credential for one's own account needs no role, and has no more rights than the account.</summary>
     private static bool IsPersonal(Act grant) =>

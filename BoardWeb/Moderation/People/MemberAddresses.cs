@@ -8,7 +8,12 @@ using Dapper;
 
 namespace Connect.BoardWeb.Moderation.People;
 
-public sealed record MemberAddress(string Address, bool IsConfirmed);
+public sealed record MemberAddress(string Address, bool IsConfirmed)
+{
+    /// <summary>Only the first letter and the domain.</summary>
+    public static string Masked(string address) =>
+        address.LastIndexOf('@') is >= 0 and var at ? $"{address[..(at > 2 ? 1 : 0)]}…{address[at..]}" : "…";
+}
 
 /// <summary>Gives administrators the email addresses of members. Each method that reveals one saves an entry of the log first.</summary>
 public sealed class MemberAddresses(BoardDatabase database, DecisionWriter decisions)
@@ -17,13 +22,8 @@ public sealed class MemberAddresses(BoardDatabase database, DecisionWriter decis
     private const int MaxFound = 50;
 
     /// <summary>Only the first letter and the domain. Null if there is no address, or if the user is no administrator.</summary>
-    public async Task<MemberAddress?> MaskedAsync(ClaimsPrincipal user, AccountView account, CancellationToken cancel)
-    {
-        if (await OfAsync(user, account, cancel) is not { } found)
-            return null;
-        var at = found.Address.LastIndexOf('@');
-        return found with { Address = at < 0 ? "…" : $"{found.Address[..(at > 2 ? 1 : 0)]}…{found.Address[at..]}" };
-    }
+    public async Task<MemberAddress?> MaskedAsync(ClaimsPrincipal user, AccountView account, CancellationToken cancel) =>
+        await OfAsync(user, account, cancel) is { } found ? found with { Address = MemberAddress.Masked(found.Address) } : null;
 
     /// <summary>Null as in <see cref="MaskedAsync"/>.</summary>
     public async Task<MemberAddress?> ShowAsync(ClaimsPrincipal user, AccountView account, CancellationToken cancel)

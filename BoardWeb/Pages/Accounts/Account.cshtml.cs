@@ -88,11 +88,16 @@ public sealed class AccountModel(
         return !shown && outcome.Result is { } result ? Written("/", result, Confirmation.BannerHidden) : WrittenOrErrorPage("/", outcome);
     }
 
-    public async Task<IActionResult> OnPostEverywhereAsync(CancellationToken cancel)
+    public async Task<IActionResult> OnPostEverywhereAsync(
+        [FromServices] WaysIn ways,
+        [FromServices] RemainingWays remaining,
+        CancellationToken cancel
+    )
     {
-        var result = await registration.SignOutEverywhereAsync(Me!.Value, RevokeTokens, cancel);
+        var next = AccountSessionsModel.SignInToReview(await remaining.OfAsync(Me!.Value, cancel));
+        var result = await ways.EndAsync(Me.Value, Ending.Everything, "", _ => [], cancel);
         await HttpContext.SignOutAsync();
-        return Written("/signin", result);
+        return Written(next, result);
     }
 
     private async Task<bool> LoadAsync(CancellationToken cancel)

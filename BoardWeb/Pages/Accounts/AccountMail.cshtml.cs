@@ -77,9 +77,9 @@ public sealed class AccountMailModel(
     /// <summary>Sends the confirmation link again.</summary>
     public async Task<IActionResult> OnPostAgainAsync(CancellationToken cancel)
     {
-        if (Choice is { Confirmed: true } or { Address: "" })
+        if (Choice.Awaited is not { } awaited)
             return LocalRedirect("/account/mail");
-        (var result, Fault) = await requestedMails.GiveAsync(_account, Choice.Address, cancel);
+        (var result, Fault) = await requestedMails.GiveAsync(_account, awaited, cancel);
         return result is null ? FormWithErrors(StatusCodes.Status409Conflict) : Written("/account/mail", result, Confirmation.MailSent);
     }
 
@@ -89,8 +89,9 @@ public sealed class AccountMailModel(
     public async Task<IActionResult> OnPostResumeAsync(CancellationToken cancel) =>
         Written("/account/mail", await paused.ResumeAsync(Me!.Value, cancel));
 
-    public async Task<IActionResult> OnPostRemoveAsync(CancellationToken cancel) =>
-        Written("/account/mail", await addresses.RemoveAsync(Me!.Value, cancel));
+    /// <param name="requested">Removes only the address that waits to replace the confirmed one.</param>
+    public async Task<IActionResult> OnPostRemoveAsync(bool requested, CancellationToken cancel) =>
+        Written("/account/mail", await (requested ? addresses.WithdrawAsync(Me!.Value, cancel) : addresses.RemoveAsync(Me!.Value, cancel)));
 
     public async Task<IActionResult> OnPostChooseAsync(CancellationToken cancel)
     {

@@ -1,11 +1,10 @@
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Integrations.Mail;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>The target of confirmation links. The user must press a button, because programs open links too.</summary>
-public sealed class MailConfirmModel(AccountReader accounts, MailAddresses addresses, MailTokens tokens) : BoardPage
+public sealed class MailConfirmModel(MailAddresses addresses, MailTokens tokens) : BoardPage
 {
     [BindProperty(SupportsGet = true)]
     public string? Token { get; set; }
@@ -37,11 +36,12 @@ public sealed class MailConfirmModel(AccountReader accounts, MailAddresses addre
 
     private async Task<Guid?> LoadAsync(CancellationToken cancel)
     {
-        if (tokens.OfConfirming(Token) is not { } given || await accounts.FindAsync(given.Account, cancel) is not { } account)
+        if (await tokens.OfConfirmingAsync(Token, cancel) is not var (account, address))
             return null;
-        if ((await addresses.OfAsync(account.Id, cancel)).Address != given.Address)
+        var choice = await addresses.OfAsync(account.Id, cancel);
+        if (address != choice.Awaited && address != choice.Address)
             return null;
-        (Address, Name) = (given.Address, account.Name);
+        (Address, Name) = (address, account.Name);
         return account.Id;
     }
 }

@@ -14,32 +14,33 @@ public sealed class MailUnsubscribeModel(MailAddresses addresses, MailChoices ch
     [BindProperty(SupportsGet = true)]
     public string? Token { get; set; }
 
-    public bool IsValid => IsOfNotifications || Ended is not null || tokens.OfUnsubscribing(Token) is not null;
-
-    /// <summary>The link is from an email about one notification, not from a digest.</summary>
-    public bool IsOfNotifications => tokens.OfEndingNotifications(Token) is not null;
-
-    /// <summary>The name of the <see cref="Subscription"/> that the link ends; null for other links.</summary>
-    public string? Ended => tokens.OfEndingSubscription(Token) is var (_, kind) ? Subscription.TitleOf(kind) : null;
+    /// <summary>Null if the link is not valid.</summary>
+    public Unsubscribing? Link { get; private set; }
 
     public bool Done { get; private set; }
 
     protected override bool AllowsReadOnlyUsers => true;
     protected override bool AllowsGuests => true;
 
-    public IActionResult OnGet() => IsValid ? Page() : FormWithErrors(StatusCodes.Status400BadRequest);
+    public IActionResult OnGet() => Link is not null ? Page() : FormWithErrors(StatusCodes.Status400BadRequest);
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        if (tokens.OfEndingNotifications(Token) is { } notified)
-            await choices.ChooseAsync(notified, false, cancel);
-        else if (tokens.OfEndingSubscription(Token) is var (subscriber, kind))
-            await subscriptions.ChooseAsync(subscriber, [(kind, false)], cancel);
-        else if (tokens.OfUnsubscribing(Token) is { } account)
-            await addresses.ChooseAsync(account, DigestFrequency.Never, cancel);
-        else
+        if (Link is null)
             return FormWithErrors(StatusCodes.Status400BadRequest);
+        if (Link.IsOfNotifications)
+            await choices.ChooseAsync(Link.Account, false, cancel);
+        else if (Link.Subscription is { } kind)
+            await subscriptions.ChooseAsync(Link.Account, [(kind, false)], cancel);
+        else
+            await addresses.ChooseAsync(Link.Account, DigestFrequency.Never, cancel);
         Done = true;
         return Page();
+    }
+
+    protected override async Task<bool> FindAsync(CancellationToken cancel)
+    {
+        Link = await tokens.OfUnsubscribingAsync(Token, cancel);
+        return true;
     }
 }

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Mvc.RazorPages;
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>Resets a password with a link from an email, or with a code from an administrator. The link contains such a code.</summary>
-public sealed class ResetModel(PasswordResets resets, RequestedMails mail) : BoardPage
+public sealed class ResetModel(PasswordResets resets, RemainingWays remaining, RequestedMails mail) : BoardPage
 {
     /// <summary>The name or the email address of the account.</summary>
     [BindProperty]
@@ -28,9 +28,6 @@ public sealed class ResetModel(PasswordResets resets, RequestedMails mail) : Boa
     [BindProperty]
     public string? Password { get; set; }
 
-    [BindProperty]
-    public bool RevokeTokens { get; set; }
-
     protected override bool AllowsReadOnlyUsers => true;
     protected override bool AllowsGuests => true;
 
@@ -46,12 +43,15 @@ public sealed class ResetModel(PasswordResets resets, RequestedMails mail) : Boa
         if (await resets.AccountOfAsync(Code, cancel) is not { } owner)
             return InvalidCode();
         AddError(nameof(Password), Passwords.Fault(Password, owner.Name));
-        if (ModelState.IsValid)
-            return await resets.RedeemAsync(Code, Password!, RevokeTokens, cancel) is { } result
-                ? Written("/signin", result, Confirmation.PasswordChanged)
-                : InvalidCode();
-        Owner = owner;
-        return FormWithErrors();
+        if (!ModelState.IsValid)
+        {
+            Owner = owner;
+            return FormWithErrors();
+        }
+        var next = AccountSessionsModel.SignInToReview(await remaining.OfAsync(owner.Id, cancel));
+        return await resets.RedeemAsync(Code, Password!, cancel) is { } result
+            ? Written(next, result, Confirmation.PasswordChanged)
+            : InvalidCode();
     }
 
     public IActionResult OnPostAsk()

@@ -73,7 +73,7 @@ public sealed class AnnounceModel(
             return Refused(Refusal.Conflict(T["Announce.NoAddress"]));
         var letter = announcements.LetterOf(text, await attachments.ReadAsync(Attachments, cancel)) with
         {
-            Unsubscribe = subscriptions.LinkToEnd(me, Subscription.Announcements),
+            Unsubscribe = subscriptions.LinkToEnd(me, Subscription.Announcements, address),
         };
         using var message = await composer.MakeAsync(letter, User.Identity!.Name!, address);
         if (await sender.SendAsync(message, MailKind.Announcement, me, cancel) != MailOutcome.Sent)

@@ -28,7 +28,7 @@ internal sealed class SecurityChecks(AbuseTarget target, CancellationToken cance
     public Task<SecurityCheck[]> RunAsync() =>
         Task.WhenAll(
             CheckAsync("After signing out, a copy of the cookie is invalid", CopiedCookieEndsAsync()),
-            CheckAsync("Signing out everywhere can revoke all tokens", TokensAreRevokedAsync()),
+            CheckAsync("Signing out everywhere revokes the tokens of a person", TokensAreRevokedAsync()),
             CheckAsync("A token is invalid after its end date", TokenEndsAsync()),
             CheckAsync($"Wrong passwords for one account from {GuessingAddresses} addresses get 429", GuessingIsSlowedAsync()),
             CheckAsync("A live stream ends when its topic is hidden", StreamEndsAsync()),
@@ -53,11 +53,13 @@ internal sealed class SecurityChecks(AbuseTarget target, CancellationToken cance
     private async Task<bool> TokensAreRevokedAsync()
     {
         var (member, address) = (await target.NewMemberAsync(cancel), target.NewAddress());
-        using var program = PostingClient.Connect(target.Url, member.Token, address);
+        // The first token is that of a program, and stays. After a sign-in, the account is a person's.
+        using var owner = await target.SignInAsync(member, address, cancel);
+        var made = await target.CallAsync(HttpMethod.Post, "/api/v1/tokens", JsonContent.Create(new { account = member.Name }), cancel);
+        using var program = PostingClient.Connect(target.Url, (string)made["token"]!, address);
         if (!await BecomesAsync(program, "/api/v1/channels", HttpStatusCode.OK))
             return false;
-        using var owner = await target.SignInAsync(member, address, cancel);
-        await owner.SubmitAsync("/account", "/account?handler=everywhere", new() { ["RevokeTokens"] = "true" }, cancel);
+        await owner.SubmitAsync("/account", "/account?handler=everywhere", [], cancel);
         return await BecomesAsync(program, "/api/v1/channels", HttpStatusCode.Unauthorized);
     }
 

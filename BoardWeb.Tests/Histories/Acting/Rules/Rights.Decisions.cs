@@ -41,7 +41,7 @@ internal sealed partial class Rights
             "account-name" or "about" => (Me.Writes && IsSelf(account)) || Me.Outranks(account),
             "avatar" => (Me.Writes && IsSelf(account)) || (Me.IsStaff && value == "") || Me.Administers,
             "token-confirmed" => IsPersonally(account) && !step.Request.IsApi,
-            "shown-title" or "banner-closed" => IsSelf(account),
+            "secrets-revoked" or "shown-title" or "banner-closed" => IsSelf(account),
             "signed-out" or "unconfirmed" or "token" or "program-token" or "reset" => IsSelf(account) || Me.Administers,
             "account-claimed" => Me.Writes && !Me.IsDelegated && step.Request.Proven == account,
             "account-merged" or "account-received" => Me.Administers || (Me.Writes && IsPersonally(account)),

@@ -49,7 +49,7 @@ internal sealed partial class Rights(Step step)
             "ended_session" or "push_device" or "sign_up_answer" or "bookmark" or "account_block" or "draft" => IsPersonally(
                 row["account_id"]
             ),
-            "calendar_address" => IsPersonally(row["account_id"]),
+            "calendar_address" or "address_request" => IsPersonally(row["account_id"]),
             "here_choice" => IsSelf(row["account_id"]) && Me.HasConversations,
             "mail_choice" or "mail_subscription" or "digest_choice" or "language_choice" or "read_mark" => IsSelf(row["account_id"]),
             "unread_mark" => IsSelf(row["account_id"]),

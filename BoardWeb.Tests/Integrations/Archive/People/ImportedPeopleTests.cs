@@ -35,7 +35,7 @@ public sealed class ImportedPeopleTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(name, await people.SignInAsync(address.ToLowerInvariant(), "tea"));
 
         // An import and a first sign-in on the other side of a partition lose against a password that was chosen.
-        await stage.A.Service<Registration>().SetPasswordAsync(id, PlainBrowser.Password, false, default);
+        await stage.A.Service<Registration>().SetPasswordAsync(id, PlainBrowser.Password, Ending.OnlySessions, default);
         var later = $"{Guid.CreateVersion7(DateTimeOffset.UtcNow.AddSeconds(1)):N}"[..24];
         await stage.SqlAsync(c =>
             c.Execute(

@@ -1,0 +1,31 @@
+using Connect.BoardWeb.Accounts.External;
+using Connect.BoardWeb.Accounts.Passkeys;
+
+namespace Connect.BoardWeb.Accounts;
+
+/// <param name="Given">The tokens that the account has created for programs and other people.</param>
+public sealed record WaysToReview(
+    IReadOnlyList<Passkey> Passkeys,
+    IReadOnlyList<ExternalLogin> Logins,
+    IReadOnlyList<TokenView> Tokens,
+    IReadOnlyList<GivenToken> Given
+)
+{
+    public bool IsEmpty => Passkeys.Count + Logins.Count + Tokens.Count + Given.Count == 0;
+}
+
+/// <summary>Finds the access that outlasts <see cref="Ending.Everything"/>, because ending it could lock the owner out or stop a program.
+/// A thief can have added it, so the owner reviews it.</summary>
+public sealed class RemainingWays(PasskeyService passkeys, ExternalLogins logins, AccountTokens tokens)
+{
+    public async Task<WaysToReview> OfAsync(Guid account, CancellationToken cancel)
+    {
+        var lasting = await tokens.LastingAsync(account, cancel);
+        return new(
+            await passkeys.OfAsync(account, cancel),
+            await logins.OfAsync(account, cancel),
+            (await tokens.OfAsync(account, int.MaxValue, cancel)).FindAll(token => lasting.Contains(token.Id)),
+            await tokens.GivenByAsync(account, cancel)
+        );
+    }
+}

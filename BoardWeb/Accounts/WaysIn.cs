@@ -1,0 +1,65 @@
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Decisions;
+
+namespace Connect.BoardWeb.Accounts;
+
+/// <summary>What ends together with all sessions of an account, and so with its push devices.</summary>
+public enum Ending
+{
+    OnlySessions,
+
+    /// <summary>All API tokens and <see cref="IFurtherTokens"/>.</summary>
+    Tokens,
+
+    /// <summary>All that somebody can have got with a session or the password, except the <see cref="RemainingWays"/>.</summary>
+    Everything,
+}
+
+/// <summary>
+/// Ends the ways into an account. Stored secrets get a row that revokes them, which every release follows. All others contain
+/// <see cref="AccountView.Basis"/>, which one decision changes.
+/// </summary>
+public sealed class WaysIn(AccountTokens tokens, IEnumerable<IFurtherTokens> furtherTokens, WriteBatcher writes)
+{
+    /// <summary>How often it looks again. A program can create a token between the reading of the tokens and their revocation.</summary>
+    private const int MaxRounds = 10;
+
+    /// <param name="more">Creates further rows of the same transaction.</param>
+    public async Task<WriteResult> EndAsync(
+        Guid account,
+        Ending ending,
+        string reason,
+        Func<Func<Guid>, IReadOnlyList<NewRow>> more,
+        CancellationToken cancel
+    )
+    {
+        var kept = ending == Ending.Everything ? await tokens.LastingAsync(account, cancel) : [];
+        var revocations = await RevocationsAsync(cancel);
+        // Otherwise the nodes of two releases would refuse each other's links.
+        var changesBasis = ending == Ending.Everything && writes.AllHave(CredentialKinds.Step);
+        var result = await writes.WriteAsync(new(next => [.. more(next), .. revocations.Select(row => row(next())), .. Decisions(next)]));
+        for (var round = 0; round < MaxRounds && await RevocationsAsync(CancellationToken.None) is [_, ..] late; round++)
+            result = await writes.WriteAsync(new(next => late.ConvertAll(row => row(next()))));
+        return result;
+
+        IEnumerable<NewRow> Decisions(Func<Guid> next)
+        {
+            if (changesBasis)
+                yield return new NewDecision(next(), account, DecisionProperty.SecretsRevoked, "", account, "");
+            yield return new NewDecision(next(), account, DecisionProperty.SignedOut, "", account, reason);
+        }
+
+        async Task<List<Func<Guid, NewRow>>> RevocationsAsync(CancellationToken end)
+        {
+            List<Func<Guid, NewRow>> rows = [];
+            if (ending == Ending.OnlySessions)
+                return rows;
+            foreach (var token in (await tokens.OfAsync(account, int.MaxValue, end)).Select(token => token.Id).Except(kept))
+                rows.Add(id => new NewApiTokenGrant(id, token, ""));
+            foreach (var kind in furtherTokens)
+                rows.AddRange(await kind.RevocationsAsync(account, end));
+            return rows;
+        }
+    }
+}
