@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Tests.Pages;
 using Xunit;
 
@@ -102,6 +103,8 @@ public sealed class RouteTests(AccessBoards boards)
         {
             Assert.Equal(standing, await _board.StandingAsync(person));
             await TourAsync($"{standing} {role}", rights, person.Browser, person.Token);
+            // The tour has signed out everywhere.
+            person = person with { Token = await _board.Node.OwnTokenAsync(await _board.AccountAsync(person.Name)) };
             await person.Browser.SignInAsync(person.Name, PlainBrowser.Password);
         }
     }
@@ -137,8 +140,8 @@ public sealed class RouteTests(AccessBoards boards)
         var isStream = answer.Content.Headers.ContentType?.MediaType == "text/event-stream";
         var (status, location) = ((int)answer.StatusCode, $"{answer.Headers.Location}");
         var text = location + (isStream ? "" : await answer.Content.ReadAsStringAsync());
-        var isTurnedAway =
-            status != line.Status && (status is 401 or 403 or 404 || location.Contains("/signin?") || location.Contains("/error/403"));
+        var needsSignIn = location.Contains("/signin?") && !location.Contains(Uri.EscapeDataString(AccountSessionsModel.Review));
+        var isTurnedAway = status != line.Status && (status is 401 or 403 or 404 || needsSignIn || location.Contains("/error/403"));
         if (!isTurnedAway && line.Method != "GET")
             _values.Used(line, place);
         if (Array.Find(_places, p => !rights.Contains(p.Right) && text.Contains(p.Word)) is { } leaked)
