@@ -1,5 +1,6 @@
 using System.Net;
 using AngleSharp.Html.Dom;
+using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Settings;
@@ -94,6 +95,23 @@ public sealed class IssuerTests(MariaDbStage stage)
         }
         plain.ClientSecret = "a new secret that the board does not have";
         Assert.EndsWith("invalid_client", (await SignInAsync(node, 1)).Page.QuerySelector("#cause")!.TextContent);
+    }
+
+    [Fact]
+    public async Task A_provider_of_a_node_keeps_its_own_links_and_gets_none_of_another_one()
+    {
+        await using var old = await FakeIssuer.StartAsync();
+        await using var added = await FakeIssuer.StartAsync();
+        var (issuer, name) = ("https://login.example/tenant", $"Linked {PageTests.Unique()}");
+        foreach (var site in new[] { old, added })
+            (site.Announced, site.Person, site.ChangeClaims) = (issuer, (name, name), claims => claims["iss"] = issuer);
+        await using var node = await StartAsync(old, added);
+        var link = ExternalIdentity.Of("site0", issuer, name);
+        await node.Service<ExternalLogins>().SignUpAsync(name, null, link, (_, _) => []);
+
+        Assert.Equal(name, (await SignInAsync(node, 0)).Page.QuerySelector(".me")?.TextContent);
+        var other = (await SignInAsync(node, 1)).Page;
+        Assert.Equal((false, true), (other.QuerySelector(".me") is not null, other.QuerySelector("#name") is not null));
     }
 
     private static async Task<(HttpStatusCode Status, IHtmlDocument Page)> SignInAsync(BoardNode node, int site)

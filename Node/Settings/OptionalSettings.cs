@@ -215,6 +215,8 @@ public sealed class OptionalSettings
         var values = _ring.ValuesOf(group);
         var provider = Bind<SignInSettings>(group, values.Remove("scopes"));
         (provider.Name, provider.Scopes) = (name, RingSettings.Items(values.GetValueOrDefault("scopes")));
+        // Only providers of earlier releases lack the value.
+        provider.SeparateLinks ??= false;
         provider.Former = FormerSites.Of(_ring, name);
         Require(provider.Faults(group));
         return provider;

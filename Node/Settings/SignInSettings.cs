@@ -39,9 +39,10 @@ public sealed class SignInSettings
     /// <summary>The requested scopes. By default <c>openid</c> and <c>profile</c>; for other kinds only the public profile.</summary>
     public string[] Scopes { get; set; } = [];
 
-    /// <summary>If the authority names another issuer than itself, it does not get the linked accounts of that issuer. False by default,
-    /// because earlier releases stored links by issuer. Each new authority in the settings of the ring gets true.</summary>
-    public bool SeparateLinks { get; set; }
+    /// <summary>If the authority names another issuer than itself, it does not get the linked accounts of that issuer. With null, it keeps
+    /// those that were linked under its own name, because earlier releases stored links by issuer. Each new authority in the settings of
+    /// the ring gets true.</summary>
+    public bool? SeparateLinks { get; set; }
 
     /// <summary>See <see cref="FormerSites"/>. Empty for a node's own provider.</summary>
     internal (long Until, string Site)[] Former { get; set; } = [];
@@ -56,7 +57,9 @@ public sealed class SignInSettings
 
     /// <summary>False if the provider had another site at that time, so that the link signs nobody in.</summary>
     public bool KeepsLinkFrom(DateTimeOffset linked) =>
-        !SeparateLinks || Array.Find(Former, site => linked.ToUnixTimeMilliseconds() < site.Until).Site is not { } then || then == Site();
+        SeparateLinks != true
+        || Array.Find(Former, site => linked.ToUnixTimeMilliseconds() < site.Until).Site is not { } then
+        || then == Site();
 
     /// <summary>Who identifies people: the authority, or the usual site of this kind. It has no slash at the end.</summary>
     public string Site() => SiteOf(Kind, Authority);
@@ -73,7 +76,7 @@ public sealed class SignInSettings
         };
 
     /// <summary>The text under which links to people of an issuer are stored. Any authority can claim any issuer.</summary>
-    public string LinksOf(string issuer) => SeparateLinks && issuer.TrimEnd('/') != Site() ? $"{Site()}\n{issuer}" : issuer;
+    public string LinksOf(string issuer) => SeparateLinks != false && issuer.TrimEnd('/') != Site() ? $"{Site()}\n{issuer}" : issuer;
 
     /// <summary>Describes invalid values, for an operator.</summary>
     /// <param name="where">The path of these settings, like <c>web:signIn:0</c>.</param>

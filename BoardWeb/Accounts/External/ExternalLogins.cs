@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Settings;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -31,6 +32,17 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
     /// <summary>The account that is linked to a login; null if there is none.</summary>
     public Task<Guid?> OwnerAsync(byte[] subjectHash, CancellationToken cancel) =>
         database.ReadAsync(c => Linked(c, [subjectHash]).Select(l => (Guid?)l.Account).FirstOrDefault(), cancel);
+
+    /// <summary>The text under which a provider's links to this person are stored: see <see cref="SignInSettings.SeparateLinks"/>.
+    /// </summary>
+    public async Task<string> IssuerAsync(SignInSettings entry, string issuer, string subject, CancellationToken cancel)
+    {
+        var separate = entry.LinksOf(issuer);
+        if (entry.SeparateLinks is not null || separate == issuer)
+            return separate;
+        var links = await database.ReadAsync(c => Linked(c, [ExternalIdentity.Of(entry.Name, issuer, subject).SubjectHash]), cancel);
+        return links is [var first, ..] && first.Provider == entry.Name ? issuer : separate;
+    }
 
     /// <summary>The logins that are linked to an account, the earliest first.</summary>
     public Task<IReadOnlyList<ExternalLogin>> OfAsync(Guid account, CancellationToken cancel) =>

@@ -177,7 +177,8 @@ public sealed class SignInProviders(NodeSettings settings, BoardSettingsReader b
                 return;
             }
             var userInfo = new Lazy<Task<JsonElement?>>(() => ProviderClaims.UserInfoAsync(context, subject));
-            var who = ExternalIdentity.Of(provider.Name, entry.LinksOf(issuer), subject, await ProviderClaims.NamesAsync(token, userInfo));
+            var links = await LinksAsync(context.HttpContext, entry, issuer, subject);
+            var who = ExternalIdentity.Of(provider.Name, links, subject, await ProviderClaims.NamesAsync(token, userInfo));
             context.Principal = (await ProviderClaims.JudgeAsync(who, context, entry, userInfo)).ToPrincipal();
         };
     }
@@ -217,9 +218,13 @@ public sealed class SignInProviders(NodeSettings settings, BoardSettingsReader b
             using var person = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(context.HttpContext.RequestAborted));
             if (Text(person, "id") is not { Length: > 0 } id)
                 throw new AuthenticationFailureException("The profile has no id.");
-            context.Principal = ExternalIdentity.Of(provider.Name, entry.LinksOf(FacebookIssuer), id, Text(person, "name")).ToPrincipal();
+            var links = await LinksAsync(context.HttpContext, entry, FacebookIssuer, id);
+            context.Principal = ExternalIdentity.Of(provider.Name, links, id, Text(person, "name")).ToPrincipal();
         };
     }
+
+    private static Task<string> LinksAsync(HttpContext http, SignInSettings entry, string issuer, string subject) =>
+        http.RequestServices.GetRequiredService<ExternalLogins>().IssuerAsync(entry, issuer, subject, http.RequestAborted);
 
     /// <summary>GitHub shows the public profile without a scope.</summary>
     private static string[] ProfileScopes(string kind) =>
