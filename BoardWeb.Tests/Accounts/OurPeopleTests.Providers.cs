@@ -1,7 +1,12 @@
 using System.Net;
 using System.Text.Json;
 using AngleSharp.Html.Dom;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Pages.Administration;
+using Connect.Node.Decisions;
+using Connect.Node.Settings;
 using Xunit;
 using static Connect.BoardWeb.Tests.Accounts.OrganizationStage;
 
@@ -32,22 +37,35 @@ public sealed partial class OurPeopleTests
         Has(await EnterCloudAsync(stage.Person(), other), NotOurs);
     }
 
-    [Theory]
-    [InlineData("tid", Tenant, EntraMember, EntraGuest, "guests")]
-    [InlineData("", "acme.example", GoogleWorkspace, VerifiedAddress, "private accounts")]
-    public async Task A_rule_that_admits_outsiders_keeps_working_and_gets_a_warning(
-        string claim,
-        string accepted,
-        string ours,
-        string other,
-        string warning
-    )
+    [Fact]
+    public async Task A_new_rule_for_a_domain_uses_hd_at_Google()
     {
-        CloudSays(stage.Operator, ours);
-        Assert.Contains(warning, (await TryAsync(stage.Operator, claim, accepted, "cloud")).QuerySelector(".claim-warning")!.TextContent);
-        Assert.Contains(warning, (await Admin.SendAsync("#require")).QuerySelector(".claim-warning")!.TextContent);
-        Assert.Equal(claim == "tid", (await Admin.GoAsync("/admin")).Body!.TextContent.Contains("outside your organization"));
-        Assert.NotNull((await EnterCloudAsync(stage.Person(), other)).QuerySelector(".me"));
+        var google = new SignInSettings { Name = "google", Authority = "https://accounts.google.com" };
+        Assert.Equal("hd = acme.example", new ClaimForm("google", "", "@Acme.example").Read([google]).Rule!.Condition);
+
+        CloudSays(stage.Operator, GoogleWorkspace);
+        await stage.RequireAsync("", "acme.example", "cloud");
+        Has(await Admin.GoAsync(Page), "hd = acme.example");
+        Assert.NotNull((await EnterCloudAsync(stage.Person(), GoogleWorkspace)).QuerySelector(".me"));
+        Has(await EnterCloudAsync(stage.Person(), VerifiedAddress), NotOurs);
+    }
+
+    [Fact]
+    public async Task A_stored_rule_for_a_tenant_keeps_working_and_can_only_be_replaced()
+    {
+        var rule = new ClaimRule("cloud", stage.Cloud.Url, "tid", [Tenant]);
+        var by = (await Ring.A.Service<AccountReader>().NamedAsync("administrator", default))[0].Id;
+        await Ring
+            .A.Service<WriteBatcher>()
+            .WriteAsync(new(next => [new NewDecision(next(), BoardSettings.Subject, rule.Property, rule.Value, by, "")]));
+        await Ring.A.StepAsync();
+        Assert.NotNull((await EnterCloudAsync(stage.Person(), EntraGuest)).QuerySelector(".me"));
+        Has(await Admin.GoAsync("/admin"), "Change the sign-in rule");
+        var page = await Admin.GoAsync(Page);
+        Assert.Contains("guests", page.QuerySelector(".claim-warning")!.TextContent);
+        Assert.Equal("acct", page.QuerySelector("#claim-try-cloud")!.GetAttribute("value"));
+        var refused = await Admin.SendAsync("#try-cloud", ("Claim", "tid"), ("Accepted", Tenant));
+        Assert.Contains("Use acct", refused.QuerySelector("#refusal")!.TextContent);
     }
 
     [Theory]
@@ -58,7 +76,7 @@ public sealed partial class OurPeopleTests
     public void A_known_provider_gets_a_proposal_in_place_of_its_wide_rule(string site, string? proposed, string claim, bool needsChange)
     {
         Assert.Equal(proposed, ClaimAdvice.ProposalFor(site).Claim);
-        Assert.Equal(needsChange, ClaimAdvice.NeedsChange(new("site", site, claim, ["value"])));
+        Assert.Equal(needsChange, ClaimAdvice.InPlaceOf(new("site", site, claim, ["value"])) is not null);
     }
 
     [Theory]

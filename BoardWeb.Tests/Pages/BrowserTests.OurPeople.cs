@@ -26,7 +26,7 @@ public sealed partial class BrowserTests
         await LookAsync("try", "#try");
         await LookAsync("list", "#require button");
         await page.Locator("details:has(#map) summary").ClickAsync();
-        await page.Locator("#claim-map").FillAsync("tid");
+        await page.Locator("#claim-map").FillAsync("groups");
         await page.Locator("#accepted-map").FillAsync("lab");
         await page.Locator("#map button").ClickAsync();
         await page.Locator("#more-readers button").ClickAsync();

@@ -53,6 +53,12 @@ internal static class ProviderClaims
         if (RulesOf(context.HttpContext, context.Properties!, entry) is not [_, ..] rules)
             return who;
         List<JsonElement> sources = [PayloadOf(context.TokenEndpointResponse!.IdToken)];
+        // Google can be behind any site. A new rule for a domain would admit its private accounts.
+        if (TrialOf(context.Properties) is { Claim: "" } domain && sources[0].TryGetProperty("hd", out _))
+        {
+            context.Properties!.Items[Trial] = (domain with { Claim = "hd" }).Value;
+            rules = RulesOf(context.HttpContext, context.Properties, entry);
+        }
         if (rules.Exists(rule => rule.IsMetBy(sources[0]) is null) && await userInfo.Value is { } more)
             sources.Add(more);
         var withheld = rules.FindAll(rule => IsMet(rule) is null && sources.Exists(rule.IsWithheldIn));

@@ -24,9 +24,14 @@ public sealed class ClaimAdvice(BoardSettingsReader settings) : IOpenWork
             _ => null,
         };
 
-    /// <summary>The warning applies to this provider, and another rule would end it.</summary>
-    public static bool NeedsChange(ClaimRule rule) =>
-        rule.Claim == "tid" ? !ClaimForm.IsForAllTenants(rule.Site) : rule.Claim.Length == 0 && IsGoogle(rule.Site);
+    /// <summary>The rule without the outsiders that this one is known to admit at its provider; null if there is none.</summary>
+    public static ClaimRule? InPlaceOf(ClaimRule rule) =>
+        rule.Claim switch
+        {
+            "tid" when !ClaimForm.IsForAllTenants(rule.Site) => rule with { Claim = "acct", Accepted = ["0"] },
+            "" when IsGoogle(rule.Site) => rule with { Claim = "hd" },
+            _ => null,
+        };
 
     /// <summary>What to change at a provider that has not sent a claim, or has not verified an address.</summary>
     public static string SwitchFor(string claim) =>
@@ -42,7 +47,7 @@ public sealed class ClaimAdvice(BoardSettingsReader settings) : IOpenWork
 
     public Task<OpenItem?> FindAsync(CancellationToken cancel) =>
         Task.FromResult<OpenItem?>(
-            settings.Current.Providers.All.FirstOrDefault(NeedsChange) is { } rule
+            settings.Current.Providers.All.FirstOrDefault(stored => InPlaceOf(stored) is not null) is { } rule
                 ? new(T["Ours.TooWide", rule.Condition], null, OurPeopleModel.Address)
                 : null
         );

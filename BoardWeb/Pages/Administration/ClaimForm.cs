@@ -9,7 +9,12 @@ namespace Connect.BoardWeb.Pages.Administration;
 /// <param name="Accepted">One value in each line, because the names of groups in a directory contain commas and spaces.</param>
 public sealed record ClaimForm(string? Provider = null, string? Claim = null, string? Accepted = null, Guid? Group = null)
 {
-    public static ClaimForm Of(ClaimRule rule) => new(rule.Provider, rule.Claim, string.Join('\n', rule.Accepted), rule.Group);
+    /// <summary>The form of a stored rule. For one that admits outsiders, it proposes the rule that does not.</summary>
+    public static ClaimForm Of(ClaimRule rule)
+    {
+        var shown = ClaimAdvice.InPlaceOf(rule) ?? rule;
+        return new(shown.Provider, shown.Claim, string.Join('\n', shown.Accepted), shown.Group);
+    }
 
     /// <summary>The site is an authority of Entra that signs in the people of every tenant.</summary>
     public static bool IsForAllTenants(string site) => site.Split('/') is [_, _, _, "common" or "organizations", ..];
@@ -32,6 +37,10 @@ public sealed record ClaimForm(string? Provider = null, string? Claim = null, st
         if (claim.Length == 0 && Array.Find(values, domain => !IsDomain(domain)) is { } wrong)
             return (null, T["Ours.NoDomain", wrong]);
         var rule = new ClaimRule(provider.Name, provider.Site(), claim, [.. values.Distinct()], Group);
+        // Without its tenant, acct can admit more people than tid did. So the administrator must choose it.
+        if (claim == "tid" && ClaimAdvice.InPlaceOf(rule) is not null)
+            return (null, T["Ours.NoTenant"]);
+        rule = ClaimAdvice.InPlaceOf(rule) ?? rule;
         return rule.Value.Length - BoardLimits.MaxValue is > 0 and var excess ? (null, T["Ours.TooLong", excess]) : (rule, null);
     }
 
