@@ -77,7 +77,7 @@ public sealed class OrganizationStage : IAsyncLifetime
             settings.Web.PublicUrl = settings.Web.Url;
         });
         await CallbackStage.SeeAsync(Ring.A, "n1", "n2");
-        await Calls.CallAsync("PATCH settings/entry", new { membersOnly = true });
+        await Calls.CallAsync("PATCH settings/entry", new { membersOnly = true, signUp = "everybody" });
         await ResetAsync();
     }
 

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Moderation;
@@ -14,10 +15,12 @@ namespace Connect.BoardWeb.Api;
 /// <param name="Contact">How people who cannot sign in reach the administrators; empty for none.</param>
 /// <param name="SignUpQuestion">What people without an invitation must answer to sign up; empty for none.</param>
 /// <param name="SignUpAnswers">The right answers, separated by commas.</param>
-public sealed record EntrySettingsBody(bool? MembersOnly, string? Contact, string? SignUpQuestion, string? SignUpAnswers);
+/// <param name="SignUp">Who can sign up: <c>everybody</c>, <c>approval</c> or <c>invitation</c>. Without it, closing the board
+/// switches an open sign-up to approval.</param>
+public sealed record EntrySettingsBody(bool? MembersOnly, string? Contact, string? SignUpQuestion, string? SignUpAnswers, string? SignUp);
 
 /// <summary>The settings for people who are not members yet, or who cannot sign in.</summary>
-public sealed record EntrySettingsItem(bool MembersOnly, string Contact, string SignUpQuestion, string SignUpAnswers);
+public sealed record EntrySettingsItem(bool MembersOnly, string Contact, string SignUpQuestion, string SignUpAnswers, string SignUp);
 
 /// <summary>API endpoints for the <see cref="EntrySettings"/>.</summary>
 internal static class EntryEndpoints
@@ -50,7 +53,7 @@ internal static class EntryEndpoints
             return OnlyAdministrators();
         await settings.ReadAsync(cancel);
         var (membersOnly, contact, question, answers) = settings.Current.Entry;
-        return Results.Ok(new EntrySettingsItem(membersOnly, contact, question, answers));
+        return Results.Ok(new EntrySettingsItem(membersOnly, contact, question, answers, NameOf(settings.Current.SignUp)));
     }
 
     private static async Task<IResult> ChangeAsync(
@@ -69,11 +72,21 @@ internal static class EntryEndpoints
         var faults = wanted.Faults().DistinctBy(f => f.Field);
         if (Invalid([.. faults.Select(f => (JsonNamingPolicy.CamelCase.ConvertName(f.Field), (string?)f.Fault))]) is { } invalid)
             return invalid;
+        var signUp = Enum.GetValues<SignUpPolicy>().Where(policy => NameOf(policy) == body.SignUp).ToList();
+        if (body.SignUp is not null && signUp.Count == 0)
+            return Invalid(("signUp", "The value must be everybody, approval or invitation."))!;
+        // An open sign-up that is named for a closed board is a choice, also if it was open before.
+        var isChoice = wanted.MembersOnly && !(current.MembersOnly && current.IsSignUpChosen);
+        var ofSignUp = signUp
+            .Where(policy => policy != settings.Current.SignUp || (isChoice && policy == SignUpPolicy.Everybody))
+            .Select(policy => new Change(BoardSettings.Subject, DecisionProperty.BoardSignUp, policy.ToString()));
         using var consent = ActorScope.AllowMoreReaders();
-        var answer = call.Decided(await decisions.SaveAsync(call.User, null, ChangesOf(current, wanted, writes)));
+        var answer = call.Decided(await decisions.SaveAsync(call.User, null, [.. ChangesOf(current, wanted, writes), .. ofSignUp]));
         await settings.ReadAsync(call.Cancel);
         return answer;
     }
+
+    private static string NameOf(SignUpPolicy policy) => JsonNamingPolicy.CamelCase.ConvertName(policy.ToString());
 
     private static IResult OnlyAdministrators() => Problem(403, "Only administrators can do this.");
 }

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
@@ -41,6 +42,7 @@ public sealed class DecisionWriter(
     TopicRestrictions restrictions,
     ReportCopies copies,
     BoardDatabase database,
+    BoardSettingsReader settings,
     TimeProvider time
 )
 {
@@ -90,9 +92,12 @@ public sealed class DecisionWriter(
         string? reason,
         IReadOnlyList<Change> changes,
         Func<Func<Guid>, IEnumerable<NewRow>>? with = null
-    ) =>
-        Refusal.OfFields(("reason", PostRules.Reason(reason)))
-        ?? new Outcome(await DecideAsync(by, reason, changes, with), null) { Decided = [.. changes.Select(c => (c.Property, c.Value))] };
+    )
+    {
+        var all = ClosedSignUp.With(changes, settings.Current);
+        return Refusal.OfFields(("reason", PostRules.Reason(reason)))
+            ?? new Outcome(await DecideAsync(by, reason, all, with), null) { Decided = [.. all.Select(c => (c.Property, c.Value))] };
+    }
 
     /// <summary>Saves all changes in one transaction. They take effect on this node before this method returns.</summary>
     /// <param name="changes">Without changes and other rows, it is like <see cref="Write.Nothing"/>.</param>
@@ -114,7 +119,7 @@ public sealed class DecisionWriter(
         // These reasons mark a channel that no list shows. Typed, they are only texts.
         if (reason?.TrimEnd() is DecisionProperty.ReplacedByImport or DemoRows.Removed)
             reason = $"{reason.TrimEnd()}.";
-        changes = [.. await WithRemovalsAsync(changes), .. await EndsOfAccessAsync(changes)];
+        changes = [.. await WithRemovalsAsync(ClosedSignUp.With(changes, settings.Current)), .. await EndsOfAccessAsync(changes)];
         var told = await notices.OfAsync(changes, CancellationToken.None);
         var closed = changes.Where(c => c is { Property: DecisionProperty.Handled, Value: DecisionProperty.Yes });
         var ended = await copies.KeptAmongAsync([.. closed.Select(c => c.Subject)]);

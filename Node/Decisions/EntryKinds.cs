@@ -26,6 +26,9 @@ public static class EntryKinds
 
     public const int MembersOnlyStep = 15;
 
+    /// <summary>The subject of all decisions on the board itself.</summary>
+    public static readonly Guid Board = new("00000000-0000-7000-8000-626f61726400");
+
     internal static IEnumerable<DecisionKind> All =>
         [
             new(MembersOnly, Right.ChangeSettings, Values.AnyProhibits)

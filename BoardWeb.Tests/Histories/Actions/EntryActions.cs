@@ -13,7 +13,8 @@ internal static class EntryActions
     public static async Task CloseBoardAndOpenIt(Scene s)
     {
         s.Changes("/", "/people", "/feed", "/signin", "/robots.txt", Settings);
-        await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("membersOnly", true));
+        var signUp = s.Model.NeedsApproval ? "approval" : "everybody";
+        await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("membersOnly", true), ("signUp", signUp));
         await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("membersOnly", false));
     }
 

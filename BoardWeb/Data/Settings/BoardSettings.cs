@@ -72,7 +72,7 @@ public sealed record BoardSettings(
     ];
 
     /// <summary>The subject of the decisions that contain the settings.</summary>
-    public static readonly Guid Subject = new("00000000-0000-7000-8000-626f61726400");
+    public static readonly Guid Subject = EntryKinds.Board;
 
     public static readonly BoardSettings Default = Of(SubjectState.Empty);
 
@@ -106,6 +106,10 @@ public sealed record BoardSettings(
 
     /// <summary>The welcome text for places that everybody can read, also if the board is for members only.</summary>
     public string PublicWelcome => Entry.MembersOnly ? "" : Welcome;
+
+    /// <summary>The board is for members only, but everybody can become one, and nobody has chosen that.</summary>
+    public bool AdmitsStrangers =>
+        Entry is { MembersOnly: true, IsSignUpChosen: false } && SignUp == SignUpPolicy.Everybody && !Providers.IsOn;
 
     /// <summary>The name that pages show.</summary>
     public string Title => Name ?? "Connect";

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
 using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Data.Settings;
@@ -33,6 +34,9 @@ public sealed record EntrySettings(bool MembersOnly, string Contact, string Sign
     /// <summary>New people must confirm an email address, if the board sends mail. It is not part of <see cref="Values"/>.</summary>
     public bool ConfirmsAddress { get; init; }
 
+    /// <summary>Who can sign up was decided after the board became one for members only.</summary>
+    public bool IsSignUpChosen { get; init; }
+
     /// <summary>In the order in which they are asked. They are not part of <see cref="Values"/>.</summary>
     public ImmutableList<OwnQuestion> OwnQuestions { get; init; } = [];
 
@@ -60,6 +64,9 @@ public sealed record EntrySettings(bool MembersOnly, string Contact, string Sign
         )
         {
             ConfirmsAddress = state.Is(ConfirmProperty),
+            IsSignUpChosen =
+                (state[EntryKinds.SignUp], state[MembersOnlyProperty]) is ({ } signUp, { } closing)
+                && RowOrder.IsAfter(signUp.Id, closing.Id),
             OwnQuestions = [.. OwnQuestion.In(state)],
         };
 

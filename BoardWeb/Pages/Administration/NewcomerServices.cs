@@ -21,6 +21,7 @@ internal static class NewcomerServices
             .AddJobs<InvitationSender>()
             .AddJobs<UnusedAddresses>();
         services.AddSingleton<ISignUpPart, NewcomerSignUp>().AddSingleton<IOpenWork, UnreadableTerms>();
+        services.AddSingleton<IOpenWork, OpenSignUp>();
         services.AddSingleton(Welcome.Greeted).AddSingleton<Welcome>().AddSingleton<INoticeDetails, Welcome>();
         services.AddSingleton(ModeratorNotices.Appointed).AddSingleton<ModeratorNotices>().AddSingleton<INoticeDetails, ModeratorNotices>();
         services.AddSingleton<Consents>().AddSingleton(new PagePart(PageSlot.OwnData, "/Pages/Accounts/_OwnTerms.cshtml"));

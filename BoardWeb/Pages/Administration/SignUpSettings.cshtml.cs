@@ -34,8 +34,11 @@ public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWr
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
         await ReadSettingsAsync(cancel);
+        // The same value answers the question about strangers.
+        Change[] kept =
+            Current.AdmitsStrangers && SignUp == Current.SignUp ? [ChangeOf(DecisionProperty.BoardSignUp, Current.SignUp.ToString())] : [];
         return ModelState.IsValid
-            ? await SaveAsync([.. ChangesTo(Wanted), .. EntryEndpoints.ChangesOf(Current.Entry, Wanted.Entry, writes)], cancel)
+            ? await SaveAsync([.. ChangesTo(Wanted), .. kept, .. EntryEndpoints.ChangesOf(Current.Entry, Wanted.Entry, writes)], cancel)
             : FormWithErrors();
     }
 
