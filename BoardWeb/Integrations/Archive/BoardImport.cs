@@ -138,6 +138,7 @@ public sealed class BoardImport(
         var logged = await database.ReadAsync(c => ImportedAuthors.ToLog(feed, c, missing, by, time.GetUtcNow()), cancel);
         var merges = writes.AllHave(MergedAccounts.Step) ? await database.ReadAsync(c => UnusedDefaults.Merges(c, missing), cancel) : [];
         logged.AddRange(merges);
+        logged.AddRange(await database.ReadAsync(c => ImportedEntry.Decisions(c, decisions, missing), cancel));
         if (hadFormulas is { } isOn && isOn != board.Current.HasFormulas && writes.AllHave(SettingKinds.FormulasStep))
             logged.AddRange(await database.ReadAsync(c => UnusedDefaults.SwitchOfFormulas(c, isOn), cancel));
         var uploads = await contents.OfAsync(missing, cancel);

@@ -32,10 +32,13 @@ internal static class UnusedDefaults
             : [];
     }
 
+    public static bool HasPosts(DbConnection connection) => connection.ExecuteScalar<bool>("SELECT EXISTS (SELECT 1 FROM post)");
+
     /// <summary>The decision that keeps the look of imported posts; none if this board has posts, or somebody has chosen.</summary>
     public static List<(Guid Subject, string Property, string Value)> SwitchOfFormulas(DbConnection connection, bool isOn) =>
-        connection.ExecuteScalar<bool>(
-            "SELECT EXISTS (SELECT 1 FROM post) OR EXISTS (SELECT 1 FROM decision WHERE subject_id = @board AND property = @property)",
+        HasPosts(connection)
+        || connection.ExecuteScalar<bool>(
+            "SELECT EXISTS (SELECT 1 FROM decision WHERE subject_id = @board AND property = @property)",
             new { board = Ids.Bytes(BoardSettings.Subject), property = SettingKinds.Formulas }
         )
             ? []
