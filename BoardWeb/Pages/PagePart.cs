@@ -41,6 +41,9 @@ public enum PageSlot
     /// <summary>Rows in the first card of the settings of a channel. The model is its <c>ChannelView</c>.</summary>
     ChannelSettings,
 
+    /// <summary>Rows above the staff's table of all channels.</summary>
+    AllChannels,
+
     /// <summary>Rows in the last card of the settings of the board.</summary>
     BoardSettings,
 

@@ -15,12 +15,15 @@ public sealed class ChannelPeople(AccountReader accounts, GroupDirectory groups)
         string.Join(", ", (await accounts.FindAsync(right.Named, cancel)).Select(a => a.UniqueName).Order(StringComparer.CurrentCulture));
 
     /// <summary>The names of the accounts and groups that moderate a channel itself; empty if it has none. For staff.</summary>
-    public async Task<string> ModeratorsAsync(ChannelRules rules, CancellationToken cancel)
+    public Task<string> ModeratorsAsync(ChannelRules rules, CancellationToken cancel) => WithGroupsAsync(rules.Moderators, cancel);
+
+    /// <summary>The names of these groups and accounts, also of hidden groups. For staff.</summary>
+    public async Task<string> WithGroupsAsync(IReadOnlySet<Guid> ids, CancellationToken cancel)
     {
-        if (rules.Moderators.Count == 0)
+        if (ids.Count == 0)
             return "";
-        var named = groups.Known.All.Where(group => !group.IsDeleted && rules.Moderators.Contains(group.Id)).Select(group => group.Name);
-        var people = await NamesAsync(new(Audience.People, rules.Moderators), cancel);
+        var named = groups.Known.All.Where(group => !group.IsDeleted && ids.Contains(group.Id)).Select(group => group.Name);
+        var people = await NamesAsync(new(Audience.People, ids), cancel);
         return string.Join(", ", people.Length == 0 ? named : named.Append(people));
     }
 

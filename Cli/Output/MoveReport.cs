@@ -4,6 +4,7 @@ using Connect.Importers.Forums;
 using Connect.Importers.Moving;
 using Connect.Importers.Moving.Newer;
 using Connect.Importers.Transfer;
+using Connect.Node.Moving;
 
 namespace Connect.Cli.Output;
 
@@ -13,6 +14,13 @@ internal sealed class MoveReport(IOldForum forum, MoveOptions options, ForumMove
 {
     /// <summary>The number of printed items of a list that can be long. <c>--json</c> has more.</summary>
     private const int Printed = 20;
+
+    /// <summary>The address of the board.</summary>
+    public string Board { get; init; } = "";
+
+    private bool IsClosed => Tally.ClosedChannels.Count > 0;
+
+    private string OpeningPage => Board.TrimEnd('/') + ForumChange.OpeningPage;
 
     private MoveTally Tally => move.Tally;
 
@@ -24,10 +32,7 @@ internal sealed class MoveReport(IOldForum forum, MoveOptions options, ForumMove
         output.WriteLine(terminal.Bold(OldText.Printable(forum.Description)));
         if (!move.IsStopped)
         {
-            Table(
-                ["channel", "title", "topics", options.IsClosed ? "readers before (now only moderators)" : "readers"],
-                Tally.Channels.Select(CellsOf)
-            );
+            Table(["channel", "title", "topics", IsClosed ? "readers after opening" : "readers"], Tally.Channels.Select(CellsOf));
             Table(["staff", "was", "here", "why"], Tally.Staff.Select(s => new[] { s.Name, s.OldRole, s.Role, s.Why ?? "" }));
             List(
                 "Renamed:",
@@ -74,7 +79,15 @@ internal sealed class MoveReport(IOldForum forum, MoveOptions options, ForumMove
             WrappedText.Write(output, terminal.Warn(OldText.Printable(warning)));
         if (Report.Pending > 0)
             output.WriteLine($"{Report.Pending:N0} batches had no copy on another node yet when they were saved.");
+        foreach (var change in Tally.Entry)
+            WrappedText.Write(output, change);
         WrappedText.Write(output, Result());
+        if (IsClosed && !move.IsStopped)
+            WrappedText.Write(
+                output,
+                $"\nOnly moderators can read the new channels ({Tally.ClosedChannels.Count:N0}) after the import, because no dump shows "
+                    + $"all that kept readers out. Look at them, and then open them all at {OpeningPage} or repeat the import with --open."
+            );
 
         void Table(string[] headings, IEnumerable<string[]> rows)
         {
@@ -115,7 +128,9 @@ internal sealed class MoveReport(IOldForum forum, MoveOptions options, ForumMove
             ["dryRun"] = options.IsDryRun,
             ["program"] = forum.Program,
             ["forum"] = OldText.Printable(forum.Description),
-            ["closed"] = options.IsClosed,
+            ["closed"] = IsClosed,
+            ["openAt"] = IsClosed ? OpeningPage : null,
+            ["entry"] = Array(Tally.Entry),
             ["stopped"] = move.IsStopped,
             ["channels"] = Array(Tally.Channels.Select(JsonOf)),
             ["staff"] = Array(Tally.Staff.Select(s => Texts(("name", s.Name), ("oldRole", s.OldRole), ("role", s.Role), ("why", s.Why)))),
@@ -200,7 +215,7 @@ internal sealed class MoveReport(IOldForum forum, MoveOptions options, ForumMove
     private JsonObject JsonOf(ChannelLine channel)
     {
         var json = Texts(("key", channel.Key), ("slug", channel.Slug), ("title", channel.Title), ("parent", channel.Parent));
-        (json["topics"], json["audience"]) = (channel.Topics, options.IsClosed ? "moderators" : channel.Audience);
+        (json["topics"], json["audience"]) = (channel.Topics, Tally.ClosedChannels.Contains(channel.Key) ? "moderators" : channel.Audience);
         (json["oldAudience"], json["people"]) = (channel.Audience, Array(channel.People));
         json["groups"] = Array(
             channel.Groups.Select(g => new JsonObject { ["name"] = OldText.Printable(g.Name), ["members"] = g.Members })

@@ -29,9 +29,13 @@ internal sealed class ForumImport
         Description = "Forums: the prefix of the tables, if the dump contains several forums",
         HelpName = "TEXT",
     };
+    private readonly Option<bool> _open = new("--open")
+    {
+        Description = "Open the channels at once: a forum's as its dump says, and a new one for emails to everybody",
+    };
     private readonly Option<bool> _closed = new("--closed")
     {
-        Description = "Forums: let only moderators read the imported channels until you open them",
+        Description = "Forums: let only moderators read new channels until you open them, also after the first import",
     };
     private readonly Option<bool> _reopen = new("--reopen")
     {
@@ -51,7 +55,7 @@ internal sealed class ForumImport
         Description = "Forums: import an SQL dump that lacks its usual last line, and so looks cut off",
     };
 
-    private Option[] Options => [_files, _oldUrl, _prefix, _closed, _reopen, _noStaff, _keepStaff, _newest, _complete];
+    private Option[] Options => [_files, _oldUrl, _prefix, _open, _closed, _reopen, _noStaff, _keepStaff, _newest, _complete];
 
     public static ForumImport AddTo(Command command)
     {
@@ -65,8 +69,11 @@ internal sealed class ForumImport
     public static string? FirstGiven(ParseResult parse, params Option[] options) =>
         options.FirstOrDefault(option => parse.GetResult(option) is OptionResult { Implicit: false })?.Name;
 
-    /// <summary>The same for the options that only forums have.</summary>
-    public string? FirstGiven(ParseResult parse) => FirstGiven(parse, Options);
+    /// <summary>The same for the options of forums that an export or a mailbox does not have.</summary>
+    public string? FirstGiven(ParseResult parse, bool isMailbox) =>
+        FirstGiven(parse, Array.FindAll(Options, option => !isMailbox || option != _open));
+
+    public bool Opens(ParseResult parse) => parse.GetValue(_open);
 
     public async Task<int> RunAsync(
         ParseResult parse,
@@ -81,8 +88,8 @@ internal sealed class ForumImport
         var (output, error, oldUrl) = (parse.InvocationConfiguration.Output, parse.InvocationConfiguration.Error, OldUrl(parse));
         if (parse.GetValue(_noStaff) && parse.GetValue(_keepStaff))
             throw new UsageException("--no-staff and --keep-staff contradict each other. Leave one out.");
-        if (parse.GetValue(_closed) && parse.GetValue(_reopen))
-            throw new UsageException("--closed and --reopen contradict each other. Leave one out.");
+        if (parse.GetValue(_closed) && FirstGiven(parse, _open, _reopen) is { } opening)
+            throw new UsageException($"--closed and {opening} contradict each other. Leave one out.");
         using var board = new BoardClient(url, token);
         await ForumMove.CheckAsync(board, cancel);
         using var dump = await OpenAsync(parse, path, cancel);
@@ -92,7 +99,12 @@ internal sealed class ForumImport
             FileTerms = await board.FileStoreAsync(cancel),
             IsDryRun = dryRun,
             IsUpgraded = await board.IsUpgradedAsync(cancel),
-            IsClosed = parse.GetValue(_closed),
+            Opening = (Opens(parse), parse.GetValue(_closed)) switch
+            {
+                (true, _) => Opening.Now,
+                (_, true) => Opening.AfterEachReview,
+                _ => Opening.AfterReview,
+            },
             Reopens = parse.GetValue(_reopen),
             WithoutStaff = parse.GetValue(_noStaff),
             KeepsStaff = parse.GetValue(_keepStaff),
@@ -122,7 +134,7 @@ internal sealed class ForumImport
             );
             throw;
         }
-        var report = new MoveReport(dump.Forum, options, move);
+        var report = new MoveReport(dump.Forum, options, move) { Board = url };
         if (json)
             Terminal.WriteJson(output, report.Json());
         else

@@ -27,7 +27,7 @@ internal static class ImportVerb
         format.AcceptOnlyFromAmong(ArchiveFormat.Jsonl, ArchiveFormat.Mbox);
         var channel = new Option<string?>("--channel")
         {
-            Description = "Channel for the emails; it is created if it does not exist",
+            Description = "Channel for the emails; if it does not exist, it is created for moderators",
             HelpName = "SLUG",
         };
         var strict = new Option<bool>("--strict") { Description = "Exit with 1 if even one email cannot be imported" };
@@ -70,9 +70,9 @@ internal static class ImportVerb
                     return await forum.RunAsync(parse, path, target.Url, target.Token, dry, options.Json(parse), cancel);
                 }
                 var mbox = ArchiveFormat.Of(path, stream, parse.GetValue(format)) == ArchiveFormat.Mbox;
-                if (forum.FirstGiven(parse) is { } ofForums)
+                if (forum.FirstGiven(parse, mbox) is { } ofForums)
                     throw new UsageException($"{ofForums} can be used only with the dump of a forum, and {path} is none.");
-                var mails = mbox ? new MailImport(path, slug) : null;
+                var mails = mbox ? new MailImport(path, slug, forum.Opens(parse)) : null;
                 if (!mbox && slug is not null)
                     throw new UsageException("--channel can be used only with mbox files. An export contains its own channels.");
                 var (url, token) = await board.ReadAsync(parse, cancel);
@@ -136,6 +136,11 @@ internal static class ImportVerb
             output.WriteLine($"{report.Pending:N0} batches had no copy on another node yet when they were saved.");
         Remarks(output, "not imported", report.Bad, report.BadOnes, mails);
         Remarks(output, mails is null ? "incomplete or inconsistent" : "imported with changes", report.Noted, report.Notes, mails);
+        if (mails?.OpeningPage is { } page)
+            WrappedText.Write(
+                output,
+                $"Only moderators can read the channel after the import. Look at it, and choose its readers at {page}"
+            );
     }
 
     private static void Remarks(TextWriter output, string what, long count, IReadOnlyList<Remark> remarks, MailImport? mails)
@@ -158,6 +163,7 @@ internal static class ImportVerb
             ["known"] = report.Known,
             ["repeated"] = report.Repeated,
             ["skippedFiles"] = mails?.Skipped ?? [],
+            ["openAt"] = mails?.OpeningPage,
             ["attachments"] = report.Kept,
             ["attachmentsNamed"] = report.Named,
             ["pending"] = report.Pending,

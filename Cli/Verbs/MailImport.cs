@@ -4,6 +4,7 @@ using Connect.Importers.Lists;
 using Connect.Importers.Moving;
 using Connect.Importers.Transfer;
 using Connect.Node;
+using Connect.Node.Decisions;
 using Connect.Node.Ring;
 
 namespace Connect.Cli.Verbs;
@@ -15,11 +16,14 @@ internal sealed partial class MailImport
 
     private readonly MailFiles _files;
     private readonly string _slug;
+    private readonly bool _opens;
     private MboxSource? _source;
 
+    /// <param name="opens">Everybody can read a new channel. Otherwise it is for moderators: no archive says whether it was public.</param>
     /// <exception cref="UsageException">The channel is missing, or the folder has no emails.</exception>
-    public MailImport(string path, string? slug)
+    public MailImport(string path, string? slug, bool opens)
     {
+        _opens = opens;
         _files = MailFiles.At(path);
         _slug =
             slug is not null && Slug().IsMatch(slug)
@@ -29,21 +33,31 @@ internal sealed partial class MailImport
 
     public JsonArray Skipped => [.. _files.Skipped.Take(ImportReport.MaxRemarks).Select(name => (JsonNode)name)];
 
+    /// <summary>Where the channel gets its readers; null unless it is for moderators.</summary>
+    public string? OpeningPage { get; private set; }
+
     /// <summary>Creates the channel if it does not exist, except in a dry run.</summary>
     public async Task<IArchiveSource> SourceAsync(BoardClient client, string url, string token, bool dry, CancellationToken cancel)
     {
         var board = new DaemonClient(url, token) { IsBoard = true };
         var channels = await board.GetAsync("/api/v1/channels", cancel, Deadline);
         var (isUpgraded, terms) = (await client.IsUpgradedAsync(cancel), await client.FileStoreAsync(cancel));
-        if (channels["items"]?.AsArray().FirstOrDefault(c => c is not null && PresentBoard.SlugsOf(c).Contains(_slug)) is { } found)
+        var found = channels["items"]?.AsArray().FirstOrDefault(c => c is not null && PresentBoard.SlugsOf(c).Contains(_slug));
+        var audience = (string?)found?["audience"] ?? (_opens ? AudienceValues.Everybody : AudienceValues.Moderators);
+        OpeningPage = audience == AudienceValues.Moderators ? $"{url.TrimEnd('/')}/c/{_slug}/settings" : null;
+        if (found is not null)
         {
             var imported = await ImportedAsync(client, url, cancel);
             var id = (Guid)found["id"]!;
             return _source = new(_files, id, DateTimeOffset.UtcNow, imported) { IsUpgraded = isUpgraded, FileTerms = terms };
         }
-        var channel = dry
-            ? Guid.CreateVersion7()
-            : (Guid)(await board.PostAsync("/api/v1/channels", new JsonObject { ["slug"] = _slug, ["title"] = _slug }, cancel))["id"]!;
+        var wanted = new JsonObject
+        {
+            ["slug"] = _slug,
+            ["title"] = _slug,
+            ["audience"] = audience,
+        };
+        var channel = dry ? Guid.CreateVersion7() : (Guid)(await board.PostAsync("/api/v1/channels", wanted, cancel))["id"]!;
         return _source = new(_files, channel, DateTimeOffset.UtcNow) { IsUpgraded = isUpgraded, FileTerms = terms };
     }
 

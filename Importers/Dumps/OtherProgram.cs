@@ -8,7 +8,7 @@ internal sealed record OtherProgram(string Name, string[] Tables, string[] Marks
 {
     private const string Porter =
         "Convert it to Flarum with Nitro Porter (https://github.com/linc/nitro-porter), and import a dump of Flarum's tables. "
-        + "Nitro Porter moves no permissions, so import with --closed, and then choose the readers of each channel.";
+        + "Nitro Porter moves no permissions, so choose the readers of each channel afterwards.";
 
     private const string Untried = Porter + " This way has not been tested for this program.";
 

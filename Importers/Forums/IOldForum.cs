@@ -26,6 +26,9 @@ internal interface IOldForum
     /// newer one, so deleting a post must not lower it.</summary>
     DateTimeOffset? LastActivity => null;
 
+    /// <summary>Who could get an account, as far as the dump says.</summary>
+    OldSignUp SignUp { get; }
+
     IEnumerable<OldPerson> People();
 
     IEnumerable<OldGroup> Groups();
@@ -47,6 +50,18 @@ internal interface IOldForum
 
     /// <summary>What the operator must know, for example about a permission that was made narrower.</summary>
     IEnumerable<string> Notes();
+}
+
+/// <summary>Who could sign up. The names are the values of the board's setting.</summary>
+internal enum OldSignUp
+{
+    Everybody,
+
+    /// <summary>The staff approved new people, or a rule that the board does not have chose them.</summary>
+    Approval,
+
+    /// <summary>Only invited people, or nobody.</summary>
+    Invitation,
 }
 
 /// <summary>What the report of an import counts.</summary>

@@ -15,6 +15,7 @@ internal sealed class ForumSource
     private readonly MovedTopics _topics;
     private readonly MovedFiles _files;
     private (MovedPeople People, MovedGroups Groups, MovedChannels Channels, MovedStaff Staff)? _prepared;
+    private List<MovedObject> _entry = [];
 
     /// <param name="known">As in <see cref="ForumIds"/>.</param>
     /// <param name="stored">Null for a first import.</param>
@@ -33,6 +34,12 @@ internal sealed class ForumSource
 
     /// <inheritdoc cref="ChannelRights.Reopened"/>
     public IReadOnlySet<(Guid Channel, string Property)> Reopened => Prepared.Channels.Reopened;
+
+    public ClosedForum Closed
+    {
+        get => field ?? throw new InvalidOperationException("The forum is not prepared.");
+        private set;
+    }
 
     public bool HasConversations => _topics.HasConversations;
 
@@ -77,6 +84,10 @@ internal sealed class ForumSource
         var groups = new MovedGroups(_forum, Ids, board, _options, _tally);
         var channels = new MovedChannels(_oldChannels, _topics.InChannels, Ids, people, groups, board, _options, _tally, Rights);
         _prepared = (people, groups, channels, new(Ids, people, channels, board, _options));
+        _entry = MovedEntry.Of(_forum, _oldChannels, board, Rights, _tally);
+        Closed = new(channels.Rights().Concat(groups.Objects()), board, Rights, _options.Opening);
+        if (_options.Opening != Opening.Now)
+            _tally.ClosedChannels.UnionWith(_oldChannels.Select(c => c.Key).Where(key => Closed.Subjects.Contains(Ids.Channel(key))));
         if (cutProfiles > 0)
             _tally.Note($"Profiles that are cut to {BoardLimits.MaxValue} characters: {cutProfiles:N0}.");
         if (cutTitles > 0)
@@ -85,7 +96,7 @@ internal sealed class ForumSource
         _tally.Warnings.AddRange(Prepared.Staff.Warnings(staff, channels.HasPrivate || _topics.HasStaffPosts));
     }
 
-    /// <summary>All that decides who can read and write: accounts with their roles and bans, groups, and audiences.</summary>
+    /// <summary>All that decides who can read and write: the sign-up, accounts with their roles and bans, groups, and audiences.</summary>
     public IEnumerable<MovedObject> Protections()
     {
         var (people, groups, channels, staff) = Prepared;
@@ -93,8 +104,8 @@ internal sealed class ForumSource
         List<MovedObject> own = [new("account", Ids.Forum, "#forum", new() { ["name"] = $"Import ({_forum.Program})" })];
         if (_topics.HasUnknownAuthors)
             own.Add(new("account", Ids.Unknown, "#unknown", new() { ["name"] = $"Former member ({_forum.Program})" }));
-        var accounts = own.Concat(people.Accounts(staff.WhyNot, channels.Strays));
-        return accounts.Concat(groups.Objects()).Concat(channels.Rights()).Concat(_topics.Audiences());
+        var accounts = own.Concat(_entry).Concat(people.Accounts(staff.WhyNot, channels.Strays));
+        return accounts.Concat(groups.Objects().Concat(channels.Rights()).SelectMany(Closed.Of)).Concat(_topics.Audiences());
     }
 
     /// <summary>All else. It may be written only if the board has taken all <see cref="Protections"/>.</summary>
@@ -103,7 +114,8 @@ internal sealed class ForumSource
         var (people, _, channels, _) = Prepared;
         var links = new ForumLinks(_forum.Program, _options.OldUrl ?? _forum.Address, Ids, people, channels, _topics.Paths);
         var posts = new MovedPosts(Ids, links, _files, _tally);
-        return people.Details(_files).Concat(channels.Objects()).Concat(_forum.Topics().SelectMany(topic => _topics.Objects(topic, posts)));
+        var places = channels.Objects().SelectMany(Closed.Of);
+        return people.Details(_files).Concat(places).Concat(_forum.Topics().SelectMany(topic => _topics.Objects(topic, posts)));
     }
 
     private void Warn()

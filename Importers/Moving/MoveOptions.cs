@@ -2,6 +2,19 @@ using Connect.Importers.Transfer;
 
 namespace Connect.Importers.Moving;
 
+/// <summary>When the channels of a forum get the readers that its dump names.</summary>
+internal enum Opening
+{
+    /// <summary>With this import, also if an earlier one has left them closed.</summary>
+    Now,
+
+    /// <summary>When an administrator opens the forum. After that, new channels get them at once.</summary>
+    AfterReview,
+
+    /// <summary>The same, but new channels are also closed after the forum was opened.</summary>
+    AfterEachReview,
+}
+
 /// <summary>What the operator has chosen for the import of a forum.</summary>
 internal sealed record MoveOptions
 {
@@ -15,8 +28,7 @@ internal sealed record MoveOptions
     /// <inheritdoc cref="BoardClient.IsUpgradedAsync"/>
     public bool IsUpgraded { get; init; } = true;
 
-    /// <summary>All channels are for moderators.</summary>
-    public bool IsClosed { get; init; }
+    public Opening Opening { get; init; }
 
     /// <summary>Opens the channels that an earlier release has closed because single accounts lacked a right.</summary>
     public bool Reopens { get; init; }

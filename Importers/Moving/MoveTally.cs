@@ -60,6 +60,12 @@ internal sealed class MoveTally
     /// <summary>What the operator should read before anything is written.</summary>
     public List<string> Warnings { get; } = [];
 
+    /// <summary>What the import changes about who gets into the board.</summary>
+    public List<string> Entry { get; } = [];
+
+    /// <summary>The keys of the channels that only moderators read until the forum is opened.</summary>
+    public HashSet<string> ClosedChannels { get; } = [];
+
     public void Import(OldKind kind, long count = 1) => _imported[(int)kind] += count;
 
     /// <param name="why">A few words in lower case, which are the same for many rows.</param>

@@ -14,7 +14,6 @@ internal sealed class MovedChannels
     private const int MaxDepth = 32;
 
     private readonly ForumIds _ids;
-    private readonly bool _isClosed;
     private readonly Dictionary<string, OldChannel> _old;
     private readonly OrderedDictionary<string, Planned> _channels = [];
     private readonly Dictionary<string, string> _bySlug = [];
@@ -32,7 +31,7 @@ internal sealed class MovedChannels
         StoredRights? stored
     )
     {
-        (_ids, _isClosed, _old) = (ids, options.IsClosed, channels.ToDictionary(c => c.Key));
+        (_ids, _old) = (ids, channels.ToDictionary(c => c.Key));
         var (parents, present) = (channels.Select(c => c.Parent).ToHashSet(), board.Channels.Select(c => c.Id).ToHashSet());
         // One that an earlier import has created stays, because people can have used it here.
         List<OldChannel> kept =
@@ -80,7 +79,7 @@ internal sealed class MovedChannels
     public IReadOnlySet<(Guid Channel, string Property)> Reopened { get; }
 
     /// <summary>Not all members can read one of the channels.</summary>
-    public bool HasPrivate => _isClosed || _channels.Values.Any(c => c.Read.Level == OldLevel.Named);
+    public bool HasPrivate => _channels.Values.Any(c => c.Read.Level == OldLevel.Named);
 
     /// <param name="slug">The key of an <see cref="OldPlace.ChannelSlug"/>.</param>
     public string? KeyOfSlug(string slug) => _bySlug.GetValueOrDefault(slug);
@@ -146,8 +145,10 @@ internal sealed class MovedChannels
     /// <summary>A closed channel keeps its named readers, so that one choice in its settings opens it to them.</summary>
     private MovedObject Audience(Planned channel)
     {
-        var value = (_isClosed ? "moderators" : channel.Read.Audience) + (channel.Parent is { } parent ? $" in {parent.Id:N}" : "");
-        return MovedObject.Decision(channel.Id, ChannelKinds.Audience, value == "everybody" ? "" : value, _ids.Forum);
+        var place = channel.Parent is { } parent ? $" in {parent.Id:N}" : "";
+        var value = channel.Read.Audience + place;
+        var audience = MovedObject.Decision(channel.Id, ChannelKinds.Audience, value == "everybody" ? "" : value, _ids.Forum);
+        return audience with { WhileClosed = AudienceValues.Moderators + place };
     }
 
     /// <summary>The nearest first.</summary>

@@ -7,7 +7,7 @@ using static Connect.Node.Tables.BoardLimits;
 namespace Connect.Importers.Moving;
 
 /// <summary>A group as the import creates it.</summary>
-/// <param name="Visibility">Who can see it, as the board names it.</param>
+/// <param name="Visibility">Who can see it unless it has <see cref="ListedFor"/>, as the board names it.</param>
 /// <param name="Members">The keys of its people.</param>
 internal sealed record MovedGroup(Guid Id, string Name, string About, string Visibility, IReadOnlySet<string> Members)
 {
@@ -49,8 +49,8 @@ internal sealed partial class MovedGroups
                 );
             HashSet<string> members = [.. group.Members.Where(key => ids.Account(key) is not null)];
             var title = options.IsUpgraded ? OldText.Line(group.Title, MaxGroupTitle) : "";
-            var listedFor = title.Length == 0 || options.IsClosed ? null : ListedFor(group);
-            var visibility = listedFor ?? (group.IsHidden ? "group" : "members");
+            var listedFor = title.Length == 0 ? null : ListedFor(group);
+            var visibility = group.IsHidden ? "group" : "members";
             _all.Add(
                 _old[group.Key] = new(ids.Group(group.Key), name, OldText.Line(group.About, MaxValue), visibility, members)
                 {
@@ -83,8 +83,8 @@ internal sealed partial class MovedGroups
         foreach (var group in _all)
         {
             var inside = group.Visibility == "moderators" ? "moderators" : "group";
-            yield return Decision(GroupKinds.Visibility, group.Visibility);
-            yield return Decision(GroupKinds.MemberList, group.ListedFor ?? inside);
+            yield return Audience(GroupKinds.Visibility, group.Visibility);
+            yield return Audience(GroupKinds.MemberList, inside);
             yield return Decision(GroupKinds.Mention, inside);
             yield return Decision(GroupKinds.Name, group.Name);
             if (group.About.Length > 0)
@@ -106,6 +106,12 @@ internal sealed partial class MovedGroups
                 );
 
             MovedObject Decision(string property, string value) => MovedObject.Decision(group.Id, property, value, _ids.Forum);
+
+            MovedObject Audience(string property, string unlisted) =>
+                Decision(property, group.ListedFor ?? unlisted) with
+                {
+                    WhileClosed = unlisted,
+                };
         }
     }
 

@@ -16,6 +16,16 @@ internal sealed record MovedObject(string Type, Guid Id, string Key, JsonObject 
     /// does not have it yet.</summary>
     public MovedObject? Guard { get; init; }
 
+    /// <summary>Of an audience: its value while the forum is closed; otherwise null.</summary>
+    public string? WhileClosed { get; init; }
+
+    /// <summary>Of a planned audience: the decision that the opening makes of it. Both have one digest, so that the next import finds
+    /// that decision as if it had written it.</summary>
+    public MovedObject? Becomes { get; init; }
+
+    /// <summary>An audience that lasts only until the forum is opened. It is no part of the dump.</summary>
+    public bool IsInterim { get; init; }
+
     /// <summary>A post whose text only names some of its files. An earlier import can have had them.</summary>
     public bool LacksFiles { get; init; }
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.Importers.Transfer;
 using Connect.Node;
+using Connect.Node.Decisions;
 using Connect.Node.Moving;
 
 namespace Connect.Importers.Moving;
@@ -17,6 +18,9 @@ internal sealed record PresentBoard(IReadOnlyList<(Guid Id, string Slug)> Channe
     public int PrivatePlaces { get; init; }
 
     public IReadOnlyList<PresentAccount> Accounts { get; init; } = [];
+
+    /// <summary>The channels whose own audience has more people than the moderators.</summary>
+    public HashSet<Guid> Opened { get; init; } = [];
 
     /// <summary>A page of a list for the import of a forum.</summary>
     /// <exception cref="UsageException">A node has an earlier release.</exception>
@@ -52,6 +56,10 @@ internal sealed record PresentBoard(IReadOnlyList<(Guid Id, string Slug)> Channe
         )
         {
             PrivatePlaces = pages[0].PrivatePlaces,
+            Opened =
+            [
+                .. from c in channels where (string?)c["ownAudience"] is not (null or AudienceValues.Moderators) select (Guid)c["id"]!,
+            ],
             Accounts = [.. pages.SelectMany(page => page.Accounts)],
         };
 

@@ -19,6 +19,7 @@ public static class DecisionKinds
         .. IdeaKinds.All,
         .. SharedPostKinds.All,
         .. GroupKinds.All,
+        .. PlannedKinds.All,
         .. EntryKinds.All,
         .. SpamKinds.All,
         .. AppearanceKinds.All,

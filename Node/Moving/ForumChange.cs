@@ -25,6 +25,12 @@ public sealed record ForumChange(string Change)
     /// <summary><see cref="Item"/> is a row of <c>old_forum</c>.</summary>
     public const string Dump = "dump";
 
+    /// <summary>The channel or group <see cref="Row"/> of a closed import gets its planned audiences.</summary>
+    public const string Open = "open";
+
+    /// <summary>The page on which administrators open a closed import.</summary>
+    public const string OpeningPage = "/admin/channels/imported";
+
     /// <summary>The most changes in one request. The board decides on each with several queries, so more would take too long.</summary>
     public const int MaxInRequest = 80;
 

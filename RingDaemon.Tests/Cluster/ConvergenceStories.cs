@@ -72,7 +72,7 @@ public abstract class ConvergenceStories(TestRing ring)
             ),
             Cancel
         );
-        Assert.Equal(ExitCodes.Done, await ImportAsync("n1", "--channel", "list"));
+        Assert.Equal(ExitCodes.Done, await ImportAsync("n1", "--channel", "list", "--open"));
         foreach (var node in ring.Names)
             await HasRowsAsync(node);
         // Two nodes import a second list at the same time, while people post.

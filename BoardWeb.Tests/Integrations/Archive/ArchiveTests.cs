@@ -239,7 +239,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         var dry = await ImportAsync(stage.A, stage.TokenFile, file, "--channel", slug, "--dry-run");
         Assert.Equal((400, 0), ((int)dry["read"]!, (int)dry["written"]!));
         Assert.Equal(0L, await CountAsync(stage, "SELECT COUNT(*) FROM channel WHERE slug = @slug", slug));
-        var first = await ImportAsync(stage.A, stage.TokenFile, file, "--channel", slug);
+        var first = await ImportAsync(stage.A, stage.TokenFile, file, "--channel", slug, "--open");
         Assert.Equal((400, 400 - good), ((int)first["read"]!, (int)first["bad"]!));
         Assert.All(first["badOnes"]!.AsArray(), b => Assert.True((long)b!["offset"]! > 0));
         Assert.Equal(
@@ -325,7 +325,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
             "From x Mon Jan  5 23:00:00 2004\nno header\n"
         );
         archive.Write("index.html", "<html>");
-        var report = await ImportAsync(mariaDb.A, mariaDb.TokenFile, archive.Folder, "--channel", slug);
+        var report = await ImportAsync(mariaDb.A, mariaDb.TokenFile, archive.Folder, "--channel", slug, "--open");
         Assert.Equal(("2004-February.txt", "index.html"), ((string)report["badOnes"]![0]!["file"]!, (string)report["skippedFiles"]![0]!));
         var posts = (await admin.GetFromJsonAsync<JsonNode>($"/api/v1/channels/{slug}/imported-posts"))!["items"]!.AsArray();
         Assert.Equal([topic, topic], posts.Select(p => (Guid)p!["topic"]!));
@@ -648,7 +648,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
 
         // An import of the mailbox gives the same threads.
         var other = Slug();
-        var imported = await ImportAsync(stage.A, stage.TokenFile, file, "--channel", other);
+        var imported = await ImportAsync(stage.A, stage.TokenFile, file, "--channel", other, "--open");
         Assert.Equal((208, 0), ((int)imported["read"]!, (int)imported["bad"]!));
         Assert.Equal(
             2L,
@@ -699,7 +699,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         {
             await mariaDb.A.ReadyAsync();
             var began = Stopwatch.GetTimestamp();
-            var answer = await ImportAsync(mariaDb.A, mariaDb.TokenFile, file, "--channel", slug);
+            var answer = await ImportAsync(mariaDb.A, mariaDb.TokenFile, file, "--channel", slug, "--open");
             var took = Stopwatch.GetElapsedTime(began);
             TestContext.Current.SendDiagnosticMessage(
                 $"{run} import of {mails} mails ({new FileInfo(file).Length >> 20} MiB, {threads} threads): {took.TotalSeconds:0.0} s, "

@@ -1,6 +1,8 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Features.OldAddresses.Dumps;
 using Connect.BoardWeb.Integrations.Archive;
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Administration;
 
 namespace Connect.BoardWeb.Features.OldAddresses;
 
@@ -14,6 +16,8 @@ internal sealed class OldAddressesFeature : Feature
             services.AddSingleton<IImportRule>(rule).AddSingleton(rule.Table);
         services.AddProjection<OldForums>().AddSingleton<OldTargets>().AddSingleton<OldRedirects>();
         services.AddSingleton<FactKinds>().AddSingleton<EarlierRows>().AddSingleton<PresentRows>().AddSingleton<ChangeImport>();
+        services.AddSingleton<ClosedImports>().AddSingleton<IOpenWork>(provider => provider.GetRequiredService<ClosedImports>());
+        services.AddSingleton(new PagePart(PageSlot.AllChannels, "/Features/OldAddresses/_ClosedImportRow.cshtml"));
     }
 
     public override void Use(WebApplication app) => app.Use(app.Services.GetRequiredService<OldRedirects>().RunAsync);

@@ -50,10 +50,6 @@ internal sealed class DiscourseCategories
             .SelectMany(who => who?.Groups ?? [])
             .ToHashSet();
 
-        if (site.NeedsSignIn)
-            _notes.Add("Discourse required signing in, so guests can read no channel. Check who can sign up on this board.");
-        else if (site.IsOn("must_approve_users") || site.IsOn("invite_only"))
-            _notes.Add("Not everybody could sign up in Discourse. Check who can sign up on this board, because members read more.");
         if (UsedGroups.Overlaps(["11", "12", "13", "14"]))
             _notes.Add("Trust levels that categories name become groups with their present members. Nobody joins them automatically.");
     }

@@ -79,6 +79,8 @@ internal sealed class DiscourseForum : IOldForum
     public DateTimeOffset? LastActivity =>
         _site.Rows("users").SelectMany(user => new[] { user.Time("last_seen_at"), user.Time("last_posted_at") }).Max();
 
+    public OldSignUp SignUp => _site.SignUp;
+
     public IEnumerable<OldTable> Tables() => DiscourseLeftovers.Tables.Of(_dump);
 
     public IEnumerable<OldLoss> Losses() => DiscourseLeftovers.Losses(_dump, People().Count(person => person.About is not null));

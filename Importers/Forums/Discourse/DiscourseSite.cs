@@ -34,6 +34,21 @@ internal sealed class DiscourseSite
 
     public bool NeedsSignIn => IsOn("login_required");
 
+    /// <summary>Without passwords, another site chose the people. Some settings had other names in early versions.</summary>
+    public OldSignUp SignUp
+    {
+        get
+        {
+            if (IsOn("invite_only") || IsOff("allow_new_registrations") || IsSet("invite_code"))
+                return OldSignUp.Invitation;
+            var hasOtherSite = IsOn("enable_discourse_connect") || IsOn("enable_sso") || IsOff("enable_local_logins");
+            var hasDomains = IsSet("allowed_email_domains") || IsSet("email_domains_whitelist");
+            return IsOn("must_approve_users") || hasOtherSite || hasDomains ? OldSignUp.Approval : OldSignUp.Everybody;
+
+            bool IsSet(string name) => Setting(name) is { Length: > 0 };
+        }
+    }
+
     /// <summary>Null if it has its default value, which is not in the dump.</summary>
     public string? Setting(string name) => _settings.GetValueOrDefault(name);
 

@@ -74,6 +74,15 @@ internal sealed partial class FlarumForum : IOldForum
 
     public DateTimeOffset? LastActivity => _dump.Latest("users", "joined_at", "last_seen_at");
 
+    /// <summary>The extension Doorman asks new people for a code.</summary>
+    public OldSignUp SignUp =>
+        _settings.GetValueOrDefault("allow_sign_up") is "0" or "" || Extensions.Contains("fof-doorman")
+            ? OldSignUp.Invitation
+            : OldSignUp.Everybody;
+
+    private IEnumerable<string> Extensions =>
+        _settings.GetValueOrDefault("extensions_enabled", "").Split('"').Where((_, index) => index % 2 == 1);
+
     public IEnumerable<OldPerson> People() => _people.All();
 
     public IEnumerable<OldGroup> Groups() => _people.Groups;
@@ -99,12 +108,9 @@ internal sealed partial class FlarumForum : IOldForum
             yield return note;
         if (_otherwisePrivate > 0)
             yield return $"Discussions that wait for approval, or that an extension made private, are left out: {_otherwisePrivate}.";
-        if (_settings.GetValueOrDefault("allow_sign_up") is "0" or "")
-            yield return "Not everybody could sign up in Flarum. Check who can sign up on this board, because members read more.";
         if (Address is not null)
             yield return $"Flarum's database does not have its address. The links in posts suggest {Address}.";
-        var extensions = _settings.GetValueOrDefault("extensions_enabled", "").Split('"').Where((_, index) => index % 2 == 1);
-        var unknown = extensions.Except(KnownExtensions).Where(name => !name.StartsWith("flarum-", StringComparison.Ordinal));
+        var unknown = Extensions.Except(KnownExtensions).Where(name => !name.StartsWith("flarum-", StringComparison.Ordinal));
         if (string.Join(", ", unknown) is { Length: > 0 } names)
             yield return $"If one of these extensions hid discussions or parts of posts, these are not hidden here: {names}.";
     }

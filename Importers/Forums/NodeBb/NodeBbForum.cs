@@ -50,6 +50,15 @@ internal sealed class NodeBbForum : IOldForum
     public DateTimeOffset? LastActivity =>
         _store.All("user:").SelectMany(user => new[] { user.Time("lastonline"), user.Time("lastposttime") }).Max();
 
+    /// <summary>Early versions had the approval among the types of registration.</summary>
+    public OldSignUp SignUp =>
+        (_store.Config["registrationType"], _store.Config["registrationApprovalType"]) switch
+        {
+            ("" or "normal", "" or "normal") => OldSignUp.Everybody,
+            ("" or "normal" or "admin-approval" or "admin-approval-ip", _) => OldSignUp.Approval,
+            _ => OldSignUp.Invitation,
+        };
+
     public IEnumerable<OldPerson> People() => _people.All().Select(_shown.Of);
 
     public IEnumerable<OldGroup> Groups() => _rights.Groups(UsedGroups());
@@ -81,8 +90,6 @@ internal sealed class NodeBbForum : IOldForum
             yield return note;
         if (UsedGroups().Overlaps([NodeBbRights.Verified, NodeBbRights.Unverified]))
             yield return "Verified and unverified users become groups with their present members. Nobody joins them automatically.";
-        if (_store.Config["registrationType"] is not ("" or "normal") || _store.Config["registrationApprovalType"] is not ("" or "normal"))
-            yield return "Not everybody could sign up in NodeBB. Check who can sign up on this board, because members read more.";
     }
 
     private HashSet<string> UsedGroups() =>

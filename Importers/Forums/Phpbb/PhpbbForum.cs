@@ -81,6 +81,17 @@ internal sealed class PhpbbForum : IOldForum
     public DateTimeOffset? LastActivity =>
         _dump.Latest("users", "user_regdate", "user_lastvisit", "user_last_active", "user_lastpost_time");
 
+    /// <summary>With activation 2, administrators activate new accounts, and with 3 nobody can register. A directory can choose the
+    /// people too, and so can the exceptions from a ban of all mail addresses.</summary>
+    public OldSignUp SignUp =>
+        (Setting("require_activation"), Setting("auth_method")) switch
+        {
+            ("3", _) => OldSignUp.Invitation,
+            ("2", _) or (_, not ("" or "db" or "oauth")) => OldSignUp.Approval,
+            _ when _dump.Rows("banlist").Any(ban => ban.Key("ban_email") is "*" or "*@*" or "*@*.*") => OldSignUp.Approval,
+            _ => OldSignUp.Everybody,
+        };
+
     public IEnumerable<OldPerson> People() => _people.All();
 
     public IEnumerable<OldGroup> Groups() => _people.Groups;
@@ -110,9 +121,6 @@ internal sealed class PhpbbForum : IOldForum
             yield return "The dump has no table of bans, so nobody is banned.";
         foreach (var note in _channels.Notes)
             yield return note;
-        // Administrators activate new accounts, or nobody can register.
-        if (Setting("require_activation") is "2" or "3")
-            yield return "Not everybody could sign up in phpBB. Check who can sign up on this board, because members read more.";
         // phpBB installs VigLink itself, and it only changes links.
         var extensions = _dump.Rows("ext").Where(row => row.Flag("ext_active")).Select(row => row.Key("ext_name"));
         if (string.Join(", ", extensions.Where(name => name != "phpbb/viglink")) is { Length: > 0 } names)

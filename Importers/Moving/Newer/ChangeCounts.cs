@@ -49,6 +49,8 @@ internal sealed class ChangeCounts
             (_, "role" or "refused") => "roles",
             (_, "banned" or "read") => "bans",
             (_, "audience" or "reader" or "topic") => "rights to read",
+            (_, "planned") => "rights to read after the opening",
+            (_, "board") => "settings of the board",
             (_, "openers" or "opener" or "writers" or "writer" or "archived") => "rights to write",
             (_, "mod") => "moderators of channels",
             (_, PostKinds.Review) => "notes for staff",

@@ -118,7 +118,12 @@ internal sealed class DumpImport
         if (dump != last)
             await _sender.RecordAsync(_forum.Program, dump, cancel);
         _report.Known += differences.Unchanged;
-        return await send(_ledger.KeyObjects) && await ApplyAsync(differences, isNewer, source.Reopened, send, cancel);
+        if (!await send(_ledger.KeyObjects) || !await ApplyAsync(differences, isNewer, source.Reopened, send, cancel))
+            return false;
+        var opened = source.Closed.Subjects.Where(_ => _options.Opening == Opening.Now);
+        var changes = opened.Select(id => new CountedChange("channels and groups opened", new(ForumChange.Open) { Row = id }));
+        await _sender.SendAsync(changes, true, null, cancel);
+        return true;
     }
 
     /// <summary>All that allows less comes first.</summary>

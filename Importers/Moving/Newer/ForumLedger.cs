@@ -35,7 +35,7 @@ internal sealed class ForumLedger(IOldForum forum, EarlierImports earlier)
     /// <summary>The rows of the keys. They must be written first.</summary>
     public IEnumerable<MovedObject> KeyObjects => Keys.NewRows.Select(row => ObjectOf(row, null));
 
-    /// <summary>A digest of all objects so far. It does not depend on whether files were found, and is never 0.</summary>
+    /// <summary>A digest of all objects so far. It is never 0, and the same without files and for a closed forum.</summary>
     public long Fingerprint => (_sum & long.MaxValue & ~0xFFL) | Conversion;
 
     /// <summary>True if the dump before this one was converted in the same way, so that a different text was edited. Ask after all
@@ -89,7 +89,7 @@ internal sealed class ForumLedger(IOldForum forum, EarlierImports earlier)
     {
         var addresses = AddressesOf(item);
         item = WithDigest(item) with { Guard = item.Guard is { } guard ? WithDigest(guard) : null };
-        if (SubjectOf(item.Type) is not null && (string?)item.Fields["property"] != "avatar")
+        if (SubjectOf(item.Type) is not null && (string?)item.Fields["property"] != "avatar" && !item.IsInterim)
             _sum = unchecked(_sum + FactId.DigestOf(item.Id));
         if (
             item.Type is "post" or "topic" or "channel" or "account"
@@ -138,7 +138,7 @@ internal sealed class ForumLedger(IOldForum forum, EarlierImports earlier)
         // Totals count only if they are later than the wording of their poll, so they must change with it.
         var kind = item.Type == "poll" ? (string?)item.Fields["kind"] : null;
         // Their author is that of the first post, which can change.
-        var content = item.Type is "participant" or "topic-tag" ? item.Key : item.Fields.ToJsonString();
+        var content = item.Type is "participant" or "topic-tag" ? item.Key : (item.Becomes ?? item).Fields.ToJsonString();
         var text = $"{item.Type}\n{content}\n{(kind == "totals" ? _wording : 0)}";
         var digest = item.IsPrivate || item.Type is "password" or "mail-address" ? PrivateDigest(text, IsFact) : Digest(text);
         _wording = kind is "open" or "secret" ? digest : _wording;

@@ -11,8 +11,18 @@ internal sealed class StoredRights(EarlierImports earlier, ForumLedger ledger)
     private readonly HashSet<Guid> _notes = [.. earlier.Facts.Values.Where(f => f.Name == PostKinds.Review).Select(f => f.Subject)];
     private readonly HashSet<string> _kept = [];
 
+    private readonly HashSet<(Guid Subject, string Property)> _audiences =
+    [
+        .. from fact in earlier.Facts.Values
+        where fact.Name == ChannelKinds.Audience || PlannedKinds.ByProperty.Values.Contains(fact.Name)
+        select (fact.Subject, fact.Name),
+    ];
+
     /// <inheritdoc cref="ForumLedger.IsStored"/>
     public bool Has(MovedObject fact) => ledger.IsStored(fact);
+
+    /// <param name="property">The audience of a channel, or one of the <see cref="PlannedKinds"/>.</param>
+    public bool HasAny(Guid subject, string property) => _audiences.Contains((subject, property));
 
     public bool IsNote(Guid post) => _notes.Contains(post);
 

@@ -52,7 +52,7 @@ public sealed class ImportRun(RingUnderTest ring, CancellationToken cancel)
         var (seconds, pages) = await WhileReadingAsync(read, async () =>
         {
             var began = Clock.Now;
-            await ConnectCommand.ReadAsync(Timeout, ["import", dump, "--data", ring.Folder], watch: Watch, cancel: cancel);
+            await ConnectCommand.ReadAsync(Timeout, ["import", dump, "--open", "--data", ring.Folder], watch: Watch, cancel: cancel);
             await Poll.UntilAsync("all nodes have all posts", () => AllHaveAsync(posts), cancel);
             return Clock.Milliseconds(began, Clock.Now) / 1000;
         });

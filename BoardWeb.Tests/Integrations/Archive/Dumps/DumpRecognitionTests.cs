@@ -26,7 +26,7 @@ public sealed class DumpRecognitionTests : IDisposable
     {
         var message = Refusal(prefix, tables);
         Assert.Contains($"is a dump of {program}, ", message, StringComparison.Ordinal);
-        Assert.Matches("Nitro Porter.*--closed", message);
+        Assert.Matches("Nitro Porter.*choose the readers", message);
     }
 
     [Fact]

@@ -27,13 +27,15 @@ public sealed class FlarumReaderTests
     }
 
     [Theory]
-    [InlineData("1", 0)]
-    [InlineData("0", 1)]
-    public void The_operator_is_told_if_not_everybody_could_sign_up(string value, int notes)
+    [InlineData("allow_sign_up", "1", "Everybody")]
+    [InlineData("allow_sign_up", "0", "Invitation")]
+    [InlineData("extensions_enabled", """["flarum-tags","fof-doorman"]""", "Invitation")]
+    public void The_settings_say_who_could_sign_up(string key, string value, string signUp)
     {
-        _forum.Add("settings", new { key = "allow_sign_up", value });
+        _forum.Remove("settings", "key", key);
+        _forum.Add("settings", new { key, value });
         using var dump = _forum.Open();
-        Assert.Equal(notes, dump.Forum.Notes().Count(note => note.Contains("sign up", StringComparison.Ordinal)));
+        Assert.Equal(signUp, dump.Forum.SignUp.ToString());
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class PhpbbFlarumSampleTests
     {
         var expected = JsonNode.Parse(await File.ReadAllTextAsync(Samples.At("phpbb/expected.json")))!;
         await using var board = await NewBoard.StartAsync();
-        var report = await board.ImportAsync(Samples.At($"phpbb/{file}"), "--files", Samples.At("phpbb"));
+        var report = await board.ImportAsync(Samples.At($"phpbb/{file}"), "--files", Samples.At("phpbb"), "--open");
         TestContext.Current.TestOutputHelper!.WriteLine(report.ToJsonString());
 
         // Forum 8 has a password, so its text is for none of them.
@@ -85,7 +85,7 @@ public sealed class PhpbbFlarumSampleTests
     {
         var expected = JsonNode.Parse(await File.ReadAllTextAsync(Samples.At("flarum/expected.json")))!;
         await using var board = await NewBoard.StartAsync();
-        var report = await board.ImportAsync(Samples.At("flarum/mariadb-dump.sql.gz"), "--files", Samples.At("flarum"));
+        var report = await board.ImportAsync(Samples.At("flarum/mariadb-dump.sql.gz"), "--files", Samples.At("flarum"), "--open");
         TestContext.Current.TestOutputHelper!.WriteLine(report.ToJsonString());
 
         foreach (var (name, password) in expected["passwords"]!.AsObject())

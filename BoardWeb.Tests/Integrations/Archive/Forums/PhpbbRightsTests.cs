@@ -23,14 +23,16 @@ public sealed class PhpbbRightsTests
     }
 
     [Theory]
-    [InlineData("1", 0)]
-    [InlineData("2", 1)]
-    [InlineData("3", 1)]
-    public void The_operator_is_told_if_not_everybody_could_sign_up(string activation, int notes)
+    [InlineData("require_activation", "1", "Everybody")]
+    [InlineData("require_activation", "2", "Approval")]
+    [InlineData("require_activation", "3", "Invitation")]
+    [InlineData("auth_method", "db", "Everybody")]
+    [InlineData("auth_method", "ldap", "Approval")]
+    public void The_settings_say_who_could_sign_up(string name, string value, string signUp)
     {
-        _board.Set("require_activation", activation);
+        _board.Set(name, value);
         using var dump = _board.Open();
-        Assert.Equal(notes, dump.Forum.Notes().Count(note => note.Contains("sign up", StringComparison.Ordinal)));
+        Assert.Equal(signUp, dump.Forum.SignUp.ToString());
     }
 
     [Theory]

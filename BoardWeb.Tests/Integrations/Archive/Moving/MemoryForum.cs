@@ -20,6 +20,8 @@ internal sealed class MemoryForum : IOldForum
 
     public Uri? Address { get; init; } = new("https://old.example/forum/");
 
+    public OldSignUp SignUp { get; set; }
+
     public List<OldPerson> People { get; } = [];
 
     public List<OldGroup> Groups { get; } = [];

@@ -176,7 +176,7 @@ public sealed class MovedChannelTests
             People = { Person("Ann") },
             Channels = { new("1", "Open", Everybody), new("2", "Own", Named("Ann")) },
         };
-        var (objects, _, ids) = forum.Convert(new() { IsClosed = true });
+        var (objects, _, ids) = forum.Convert(new() { Opening = Opening.AfterReview });
         Assert.All(forum.Channels, c => Assert.Equal(Audience.Moderators, RulesOf(objects, ids.Channel(c.Key)).Read.Audience));
         Assert.Equal(ids.Account("Ann"), Assert.Single(RulesOf(objects, ids.Channel("2")).Read.Named));
     }

@@ -168,7 +168,7 @@ public sealed class DisturbedImportTests
     }
 
     /// <summary>Refuses all writing requests after some.</summary>
-    private sealed class Gate : IStartupFilter
+    internal sealed class Gate : IStartupFilter
     {
         public int Left { get; set; } = int.MaxValue;
 

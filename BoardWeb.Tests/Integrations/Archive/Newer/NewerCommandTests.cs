@@ -25,7 +25,7 @@ public sealed class NewerCommandTests
         forum.Post(3, 1, 10, "Steel").With(new { post_time = SmallPhpbb.Start + 1_000_000 });
         var newer = forum.Save(Path.Combine(board.Server.Folder, "newer.sql"));
 
-        Assert.Null((await board.ImportAsync(older))["changes"]);
+        Assert.Null((await board.ImportAsync(older, "--open"))["changes"]);
         Assert.Matches(@"posts added +1 +will be applied\s+posts deleted +1", (await board.RunAsync("import", newer, "--dry-run")).Output);
         Assert.Equal(HttpStatusCode.MovedPermanently, (await guest.GetAsync("/viewtopic.php?p=2")).StatusCode);
         Assert.Equal(2, (await board.ImportAsync(newer))["changes"]!.AsArray().Count);
@@ -52,7 +52,7 @@ public sealed class NewerCommandTests
         await using var board = await NewBoard.StartAsync();
         using var guest = board.Node.Client();
         foreach (var (first, _, _) in samples)
-            await board.ImportAsync(Samples.At(first), "--files", Path.Combine(folder, first.Split('/')[0]));
+            await board.ImportAsync(Samples.At(first), "--files", Path.Combine(folder, first.Split('/')[0]), "--open");
         foreach (var (_, again, address) in samples)
         {
             var report = await board.ImportAsync(Samples.At(again));

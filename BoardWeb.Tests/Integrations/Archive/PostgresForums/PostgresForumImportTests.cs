@@ -19,7 +19,7 @@ public sealed class PostgresForumImportTests
     {
         var expected = JsonNode.Parse(await File.ReadAllTextAsync(Samples.At("nodebb/expected.json")))!;
         await using var board = await NewBoard.StartAsync();
-        var report = await board.ImportAsync(Samples.At("nodebb/pg_dump.sql.gz"), "--files", Samples.At("nodebb"));
+        var report = await board.ImportAsync(Samples.At("nodebb/pg_dump.sql.gz"), "--files", Samples.At("nodebb"), "--open");
 
         Assert.Equal(["10 8", "2 2", "1 1"], Kinds.Select(kind => Counts(report, kind)));
         var messages = expected["visibleMessages"]!
@@ -71,7 +71,7 @@ public sealed class PostgresForumImportTests
         using var site = Harbour();
         var backup = site.Save();
         await using var board = await NewBoard.StartAsync();
-        var report = await board.ImportAsync(backup);
+        var report = await board.ImportAsync(backup, "--open");
 
         Assert.Equal(["10 7", "2 1", "2 2"], Kinds.Select(kind => Counts(report, kind)));
         (string Name, string Secrets)[] people =

@@ -68,11 +68,12 @@ internal sealed class ChangeImport(
         {
             (ForumChange.Dump, { } dump) => Record(context, dump),
             (ForumChange.Set, { } item) => new FactChanges(context).Set(kinds.Named(item.TextIn("type")), item, change),
+            (ForumChange.Open, _) => PlannedAudiences.Open(context, change.Row),
             (ForumChange.Unset, _) => new FactChanges(context).Unset(kinds.Named(change.Type), change.Row),
             (ForumChange.Remove or ForumChange.Restore or ForumChange.Edit or ForumChange.Move, _) => new TargetChanges(context, feed).Plan(
                 change
             ),
-            _ => throw new FormatException("'change' must be set or dump with an 'item', or unset, remove, restore, edit or move."),
+            _ => throw new FormatException("'change' must be set or dump with an 'item', or unset, remove, restore, edit, move or open."),
         };
     }
 
