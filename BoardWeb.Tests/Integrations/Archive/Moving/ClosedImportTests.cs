@@ -48,7 +48,7 @@ public sealed class ClosedImportTests
         );
         Assert.Null((await admin.SendAsync(Form)).QuerySelector("#closed-import"));
         Assert.Contains("Oars", await guest.GetStringAsync("/c/boats"));
-        Assert.Matches(@"administrator\s+opened", (await admin.GoAsync("/moderation/log")).QuerySelector("main")!.TextContent);
+        Assert.Contains("administrator: opened", (await admin.GoAsync("/moderation/log")).QuerySelector("main")!.TextContent);
 
         foreach (var options in new[] { Array.Empty<string>(), ["--closed"], ["--open"] })
         {

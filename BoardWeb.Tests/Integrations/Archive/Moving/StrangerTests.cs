@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Tests.Integrations.Archive.Forums;
 using Connect.BoardWeb.Tests.Integrations.Archive.Newer;
 using Connect.BoardWeb.Tests.Integrations.Archive.PostgresForums;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.Cli.Output;
+using Connect.Importers.Transfer;
 using Connect.Node.Database;
 using Dapper;
 using Microsoft.AspNetCore.Hosting;
@@ -19,7 +21,7 @@ public sealed class StrangerTests
 {
     private const string Secret = "SECRET-members";
 
-    /// <summary>Each forum also has a public channel, or is imported into a used board, so that only the sign-up protects it.</summary>
+    /// <summary>The board has a channel of its own, so it stays open to guests. Only the sign-up protects the forum.</summary>
     [Theory]
     [InlineData("discourse", SignUpPolicy.Invitation)]
     [InlineData("phpbb", SignUpPolicy.Approval)]
@@ -111,7 +113,7 @@ public sealed class StrangerTests
     public async Task An_export_of_a_board_for_members_only_switches_an_open_sign_up_to_approval(string[] history, SignUpPolicy signUp)
     {
         await using var board = await NewBoard.StartAsync();
-        using var api = board.Node.Client(board.Token);
+        using var client = new BoardClient(board.Node.Url, board.Token);
         var (author, subject) = (IdOf(0), BoardSettings.Subject);
         object[] objects =
         [
@@ -144,7 +146,7 @@ public sealed class StrangerTests
             },
         ];
         foreach (var item in objects)
-            Assert.Contains("\"written\":1", await (await api.PostAsJsonAsync("/api/v1/import", item)).Content.ReadAsStringAsync());
+            Assert.Equal(1, (int)(await client.ImportAsync(JsonSerializer.SerializeToUtf8Bytes(item), default)).Answer["written"]!);
         await board.Node.StepAsync();
         Assert.Equal((signUp, history[^1] == "1"), (SettingsOf(board).SignUp, SettingsOf(board).Entry.MembersOnly));
 
