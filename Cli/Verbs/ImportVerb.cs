@@ -30,7 +30,7 @@ internal static class ImportVerb
             Description = "Channel for the emails; if it does not exist, it is created for moderators",
             HelpName = "SLUG",
         };
-        var strict = new Option<bool>("--strict") { Description = "Exit with 1 if even one email cannot be imported" };
+        var strict = new Option<bool>("--strict") { Description = "Exit with 1 if an email cannot be imported, which is the default" };
         var dryRun = RingTargetOptions.DryRunOption();
         var command = new Command(
             "import",
@@ -105,7 +105,7 @@ internal static class ImportVerb
                     Terminal.WriteJson(parse.InvocationConfiguration.Output, Json(report, mails, dry));
                 else
                     Write(parse.InvocationConfiguration.Output, report, mails, dry);
-                return report.IsIncomplete || (report.Bad > 0 && (!mbox || parse.GetValue(strict))) ? ExitCodes.Failed : ExitCodes.Done;
+                return report.IsIncomplete || report.Bad > 0 ? ExitCodes.Failed : ExitCodes.Done;
             }
         );
         return command;

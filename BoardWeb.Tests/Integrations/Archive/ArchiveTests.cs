@@ -785,8 +785,10 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
     private static async Task<JsonNode> ImportAsync(BoardNode node, string tokenFile, string file, params string[] options)
     {
         var (code, output, error) = await RunAsync(["import", file, "--board", node.Url, "--token-file", tokenFile, "--json", .. options]);
-        Assert.True(code == ExitCodes.Done, error + output);
-        return JsonNode.Parse(output)!;
+        Assert.True(output.StartsWith('{'), error + output);
+        var report = JsonNode.Parse(output)!;
+        Assert.True(code == ((int)report["bad"]! > 0 ? ExitCodes.Failed : ExitCodes.Done), error + output);
+        return report;
     }
 
     private static async Task<(int Code, string Output, string Error)> RunAsync(params string[] args)
