@@ -79,7 +79,12 @@ internal sealed class BackupJob(BackupOrder order, BackupSchedule schedule, ITem
 
     private async Task<BackupAnswer> TryAsync(NodeSettings node, Passphrase passphrase, CancellationToken cancel)
     {
-        using var restore = new RestoreRun(Target, passphrase, servers, this) { Ring = order.Ring, Engine = node.Database.Engine };
+        using var restore = new RestoreRun(Target, passphrase, servers, this)
+        {
+            Ring = order.Ring,
+            IgnoresNewer = true,
+            Engine = node.Database.Engine,
+        };
         var report = await restore.VerifyAsync(cancel);
         Doing($"The trial restore has ended. {report.Describe()}");
         // With pieces, a copy can be on its way, and the restore fails by itself for one that is overdue.

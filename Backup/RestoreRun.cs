@@ -15,10 +15,10 @@ namespace Connect.Backup;
 /// <summary>What a restored board is to its original.</summary>
 internal enum RestoreKind
 {
-    /// <summary>It gets no settings, and is a copy if the original turns out to run.</summary>
+    /// <summary>It may be the real board or a second one. So it sends nothing until the operator says that it is the real one.</summary>
     Plain,
 
-    /// <summary>It sends nothing.</summary>
+    /// <summary>It is a second board: it sends nothing, and no restore takes it in place of its original.</summary>
     Copy,
 
     /// <summary>It replaces a board that is lost, with its settings.</summary>
@@ -37,7 +37,6 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
 {
     private readonly IBackupStore _store = source.Open(progress);
     private ChainRestore? _pieces;
-    private Chain? _chain;
 
     /// <summary>The name of one full backup; null for the latest state in the place.</summary>
     public string? File { get; init; }
@@ -55,7 +54,7 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
 
     public RestoreKind Kind { get; init; }
 
-    /// <summary>A takeover takes <see cref="Ring"/> itself, also if that was restored before.</summary>
+    /// <summary>Takes <see cref="Ring"/> itself, also if a newer ring was restored from it.</summary>
     public bool IgnoresNewer { get; init; }
 
     /// <summary>How long a takeover makes sure that the old ring does not write.</summary>
@@ -86,7 +85,7 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
         await target.CheckAsync(backup, (await SettingsAsync(backup, cancel)).Settings, cancel);
         backup = await CombineAsync(backup, cancel);
         var receivers = Receivers.In(backup, cancel);
-        var watch = dryRun ? TimeSpan.Zero : await WatchTimeAsync(receivers, choice, cancel);
+        var watch = Kind == RestoreKind.TakeOver && !dryRun ? Watch : TimeSpan.Zero;
         var living = await RingActivity.FindWritingAsync(watched, watch, progress, cancel);
         var writes = living is not null;
         if (writes && Kind == RestoreKind.TakeOver)
@@ -95,16 +94,16 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
                     + "Stop all its nodes first. For a second board that sends nothing, use --copy instead."
             );
         var (taken, toDo) = await SettingsAsync(backup, cancel);
-        var isCopy = writes || Kind == RestoreKind.Copy;
+        var kind = writes ? RestoreKind.Copy : Kind;
         var replaced = Kind == RestoreKind.TakeOver ? Replacement.Of(backup.Header, choice, earlier) : null;
-        var settings = taken.For(backup.Header, isCopy) with { Replaces = replaced };
+        var settings = taken.For(backup.Header, kind) with { Replaces = replaced };
         if (earlier is not null && File is null && !choice!.Ancestors.ContainsKey(earlier.GoesOn))
             toDo.Insert(0, $"The ring {earlier.GoesOn} took over before, and has no backup here. Look for a newer backup elsewhere.");
         await target.CheckAsync(backup, settings, cancel);
         var notes = NotesOf(choice, backup) with
         {
             OldRingWrites = writes,
-            Silent = isCopy,
+            Silent = kind != RestoreKind.TakeOver,
             Receivers = receivers,
             Settings = Kind == RestoreKind.TakeOver ? [.. taken.Groups.Keys.Where(name => RingSettingName.In(name).Any())] : null,
             ToDo = toDo,
@@ -158,10 +157,9 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
     {
         if (File is not null)
             return BackupName.In([File]) is [var name] ? new(name.Ring, new Dictionary<string, string[]>()) : null;
-        var wantsLatest = !IgnoresNewer && Point.Until is null && Logs is null;
-        var follows = wantsLatest && Kind == RestoreKind.TakeOver;
+        var follows = !IgnoresNewer && Kind != RestoreKind.Copy && Point.Until is null && Logs is null;
         var choice = await RingChoice.OfAsync(_store, Ring, OwnRingsAsync, follows, cancel);
-        if (follows || (wantsLatest && choice.IsGone && target is null))
+        if (follows)
             return await choice.FollowAsync(_store, passphrase, cancel);
         if (choice.IsGone)
             throw new BackupException(
@@ -180,8 +178,7 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
     {
         if (File is null && Logs is null)
         {
-            _chain = await Chain.OpenAsync(_store, choice!.Ring, passphrase, cancel);
-            _pieces = new(_chain, progress)
+            _pieces = new(await Chain.OpenAsync(_store, choice!.Ring, passphrase, cancel), progress)
             {
                 Until = Point.Until,
                 AllowGaps = Point.AllowGaps,
@@ -210,17 +207,4 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
         Kind == RestoreKind.TakeOver
             ? await new TakeOver(source, passphrase).PlanAsync(backup.Header, files => ObjectRestore.RequireBucketAsync(files, cancel))
             : (RestoredSettings.None, []);
-
-    /// <summary>Another restore waits only if the board has somebody to send to, and only while a sender's next head can still come.
-    /// </summary>
-    private async Task<TimeSpan> WatchTimeAsync(Receivers receivers, RingChoice? choice, CancellationToken cancel)
-    {
-        if (Kind == RestoreKind.TakeOver)
-            return Watch;
-        if (Kind == RestoreKind.Copy || !receivers.AreThere() || _chain is not { Fulls: [var newest, ..] })
-            return TimeSpan.Zero;
-        var heads = (await _chain.OpenRunsAsync(run => run.Full == newest, cancel)).Select(run => run.Head?.Through ?? run.Head?.Since);
-        var mayWrite = choice is { Newer.Count: > 0 } || heads.Max() > DateTimeOffset.UtcNow - RingActivity.Sure;
-        return mayWrite ? RingActivity.LongestSilence : TimeSpan.Zero;
-    }
 }

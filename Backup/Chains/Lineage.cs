@@ -12,12 +12,19 @@ internal static class Lineage
 
     private const string Ending = ".origin";
 
+    /// <summary>The key under which a copy has its ancestors. They count when it is no longer silent, because it then replaces them.
+    /// </summary>
+    private const string CopyOf = "copyOf";
+
     /// <summary>The oldest of so many ancestors are forgotten.</summary>
     private const int MaxAncestors = 50;
 
-    /// <summary>The value of <see cref="Group"/> for a ring that is restored from this backup.</summary>
-    public static string After(BackupHeader header) =>
-        string.Join(',', Ancestors(header.Settings).Append(BackupName.RingOf(header.RingId)).TakeLast(MaxAncestors));
+    /// <summary>The values of <see cref="Group"/> for a ring that is restored from this backup.</summary>
+    public static Dictionary<string, string> After(BackupHeader header, bool isCopy)
+    {
+        var rings = Ancestors(header.Settings).Append(BackupName.RingOf(header.RingId)).TakeLast(MaxAncestors);
+        return new() { [isCopy ? CopyOf : RingSettings.OnlyValue] = string.Join(',', rings) };
+    }
 
     public static async Task WriteAsync(IBackupStore store, BackupHeader header, CancellationToken cancel)
     {
@@ -40,6 +47,11 @@ internal static class Lineage
         return all;
     }
 
-    private static string[] Ancestors(RingSettings? settings) =>
-        RingSettings.Items(settings?.ValuesOf(Group).GetValueOrDefault(RingSettings.OnlyValue));
+    /// <summary>The rings from which the ring with these settings came, and in whose place it goes on.</summary>
+    public static string[] Ancestors(RingSettings? settings)
+    {
+        var values = (settings ??= RingSettings.Empty).ValuesOf(Group);
+        var ofCopy = settings.SaysSilent() ? null : values.GetValueOrDefault(CopyOf);
+        return RingSettings.Items(values.GetValueOrDefault(RingSettings.OnlyValue) ?? ofCopy);
+    }
 }

@@ -10,10 +10,7 @@ namespace Connect.Backup.Chains;
 /// </summary>
 internal sealed class RingActivity(IBackupStore store, string ring)
 {
-    /// <summary>Even an idle sender replaces its head within this time.</summary>
-    public static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(65);
-
-    /// <summary>It also covers the restart of a sender, or a takeover.</summary>
+    /// <summary>Even an idle sender replaces its head within 65 s. This also covers the restart of a sender, or a takeover.</summary>
     public static readonly TimeSpan Sure = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(3);

@@ -3,7 +3,7 @@ using Connect.Backup.Stores;
 
 namespace Connect.Backup.Restoring;
 
-/// <summary>To whom a restored board sends without any setting.</summary>
+/// <summary>To whom a restored board sends unless it is silent, without any further setting.</summary>
 /// <param name="Webhooks">The host of each one that is on. The rest of its address can be a secret.</param>
 /// <param name="PushDevices">The number of devices that get push messages.</param>
 internal sealed record Receivers(IReadOnlyList<string> Webhooks, int PushDevices)

@@ -35,7 +35,7 @@ internal sealed record RestoreNotes(string Ring)
     public IEnumerable<string> Describe(string options)
     {
         if (Instead is not null)
-            yield return $"The ring {Instead} was replaced by the ring {Ring}. This is that board.";
+            yield return $"The ring {Instead} was replaced by the ring {Ring}. This is that board. For the older one, use --ignore-newer.";
         foreach (var other in PassedOver)
             yield return $"Warning: the replaced ring {other} ran beside this one, which lacks the posts that it took meanwhile. "
                 + $"To read them, restore with --ring {other} --copy.";
@@ -43,19 +43,18 @@ internal sealed record RestoreNotes(string Ring)
             yield return $"Warning: {AboutNewer(Ring, NewerRings)}";
         if (Receivers is null)
             yield break;
-        var subject = OldRingWrites ? "The original still writes backups, so this" : "This";
-        var resume = $"connect settings unset {RingSettings.Silent}{options}";
-        if (Silent)
-            yield return $"{subject} board is a copy that sends nothing: "
-                + $"no webhooks, push messages or emails. If it ever replaces the original, resume them with: {resume}";
-        else if (Receivers.AreThere())
+        if (Settings is null)
+        {
+            yield return "The old ring's settings were not applied, because --take-over was not given. "
+                + "For the real board, set up backups, email, the mailbox, sign-in providers and DNS again.";
+            yield return $"{(OldRingWrites ? "The original still writes backups. " : "")}This board is a copy that sends nothing: "
+                + "no emails, webhooks, push messages or alerts. If it is the real board and the original is off, run:";
+            yield return $"  connect settings unset {RingSettings.Silent}{options}";
+            yield break;
+        }
+        if (Receivers.AreThere())
             yield return $"The board sends {Receivers.Describe()}, also for events that were still waiting. "
                 + $"To make it send nothing, run: connect settings set {RingSettings.Silent}=true{options}";
-        if (Settings is null && !Silent)
-            yield return "The old ring's settings were not applied, because --take-over was not given. "
-                + "Check backups, email, the mailbox, sign-in providers and DNS, and set them up again.";
-        if (Settings is null)
-            yield break;
         yield return $"The board takes over these settings of the old ring: {string.Join(", ", Settings.DefaultIfEmpty("none"))}. "
             + "What you had already set on the new ring stays.";
         yield return "Left to do:";

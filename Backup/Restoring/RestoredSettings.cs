@@ -21,13 +21,13 @@ internal sealed record RestoredSettings(IReadOnlyDictionary<string, IReadOnlyDic
     /// <summary>On a new node, they put files into a bucket.</summary>
     public bool HasBucket => OptionalSettings.Of(On(RingSettings.Empty)).Files is { IsSetUp: true, Store: FileStoreName.S3 };
 
-    /// <summary>A copy does not count as the successor of its original.</summary>
-    public RestoredSettings For(BackupHeader header, bool isCopy) =>
+    /// <summary>Only a takeover says that the board is the real one, so all others are silent.</summary>
+    public RestoredSettings For(BackupHeader header, RestoreKind kind) =>
         new(
             new Dictionary<string, IReadOnlyDictionary<string, string>>(Groups)
             {
-                [RingSettings.Silent] = OneValue(isCopy ? "true" : null),
-                [Lineage.Group] = OneValue(isCopy ? null : Lineage.After(header)),
+                [RingSettings.Silent] = OneValue(kind == RestoreKind.TakeOver ? null : "true"),
+                [Lineage.Group] = Lineage.After(header, isCopy: kind == RestoreKind.Copy),
             }
         );
 

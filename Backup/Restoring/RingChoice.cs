@@ -65,9 +65,11 @@ internal sealed record RingChoice(string Ring, IReadOnlyDictionary<string, strin
         string[] passed = [.. all.Except(line).Where(one => one.End > last.Fulls.LastOrDefault()?.Time).Select(one => one.Chain.Ring)];
         if (last.Ring == Ring)
             return this with { PassedOver = passed };
-        if (last.Fulls is not [var newest, ..] || await last.IndexAsync(newest, cancel) is null)
+        if (!await OpensAsync(last, cancel))
             throw new BackupException(
-                $"Nothing was restored. {RestoreNotes.AboutNewer(Ring, [last.Ring])} For the ring {Ring} itself, add --ignore-newer."
+                $"Nothing was restored: the ring {Ring} was restored before, and lacks all that was written on the newer board. "
+                    + "This passphrase does not open the newest backup of that board. "
+                    + $"Use the newer recovery sheet, which has --ring {last.Ring}. To get the older board anyway, add --ignore-newer."
             );
         var beside = line.Where(one => one.Chain != last && one.End > last.Fulls[^1].Time);
         if (beside.Select(one => one.Chain.Ring).FirstOrDefault() is { } other)
@@ -76,6 +78,24 @@ internal sealed record RingChoice(string Ring, IReadOnlyDictionary<string, strin
                     + $"Compare their posts with backup --list. Then use --ring {last.Ring}, or --ring {other} --ignore-newer."
             );
         return new(last.Ring, Ancestors, Ring) { PassedOver = passed };
+    }
+
+    /// <summary>Whether the passphrase opens the newest full backup. A ring without a continuous backup has no index.</summary>
+    private static async Task<bool> OpensAsync(Chain chain, CancellationToken cancel)
+    {
+        if (chain.Fulls is not [var newest, ..])
+            return false;
+        if (chain.Indexes.Exists(index => index.Full == newest))
+            return await chain.IndexAsync(newest, cancel) is not null;
+        try
+        {
+            await chain.FetchAsync(newest, cancel);
+            return true;
+        }
+        catch (BackupException e) when (e.IsUnreadable)
+        {
+            return false;
+        }
     }
 
     /// <summary>The last time that a ring's backups reach, as far as the passphrase shows it.</summary>

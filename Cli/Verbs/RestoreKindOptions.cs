@@ -11,11 +11,11 @@ internal sealed class RestoreKindOptions
 {
     private readonly Option<bool> _takeOver = new("--take-over")
     {
-        Description = "For a board that is lost: also apply its settings, such as email, sign-in providers, the bucket and backups",
+        Description = "For a board that is lost: apply its settings, such as email and backups. Without this, the board sends nothing",
     };
     private readonly Option<bool> _copy = new("--copy")
     {
-        Description = "For a second board: it sends no webhooks, push messages or emails",
+        Description = "For a second board: take exactly the ring in --ring. It sends no webhooks, push messages or emails",
     };
     private readonly Option<bool> _yes = new("--yes")
     {
@@ -23,7 +23,7 @@ internal sealed class RestoreKindOptions
     };
     private readonly Option<bool> _ignoreNewer = new("--ignore-newer")
     {
-        Description = "With --take-over: restore the ring in --ring, also if a newer one was restored from it",
+        Description = "Restore the ring in --ring, also if a newer board was restored from it. It lacks what was written there",
     };
 
     /// <summary>Adds the options to a command.</summary>
@@ -45,9 +45,6 @@ internal sealed class RestoreKindOptions
         {
             (true, true) => throw new UsageException("--take-over and --copy cannot be used together. Use one of them."),
             (true, false) => RestoreKind.TakeOver,
-            _ when IgnoresNewer(parse) => throw new UsageException(
-                "--ignore-newer needs --take-over. Other restores take the ring that you name."
-            ),
             (false, true) => RestoreKind.Copy,
             _ => RestoreKind.Plain,
         };

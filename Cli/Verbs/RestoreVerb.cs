@@ -119,7 +119,7 @@ internal static class RestoreVerb
                     return (await run.RestoreAsync(target, options.DryRun(parse), cancel), target.Name);
                 });
                 var data = options.Data(parse) is { } folder ? $" --data {RingCommands.Quoted(folder)}" : "";
-                options.Print(parse, report, Lines(report, into, point, RingCommands.Quoted(place), data));
+                options.Print(parse, report, Lines(report, into, kind, point, RingCommands.Quoted(place), data));
                 if (!report.DryRun && machine is not null && InstalledNode.Exists && machine.SettingsFile == Installation.SettingsFile)
                     await WaitForTrafficAsync(machine.Name, parse.InvocationConfiguration.Error, cancel);
                 return ExitCodes.Done;
@@ -147,7 +147,14 @@ internal static class RestoreVerb
 
     /// <param name="into">The name of the target; null for a trial.</param>
     /// <param name="data">The option that names the restored board, if it needs one.</param>
-    private static IEnumerable<string> Lines(BackupReport report, string? into, RestorePoint point, string place, string data)
+    private static IEnumerable<string> Lines(
+        BackupReport report,
+        string? into,
+        RestoreKind kind,
+        RestorePoint point,
+        string place,
+        string data
+    )
     {
         yield return into switch
         {
@@ -167,9 +174,10 @@ internal static class RestoreVerb
                 : $"The board is at {report.Board}";
             yield return $"A new token of the administrator is in {report.TokenFile}";
         }
+        if (!report.DryRun && kind != RestoreKind.Copy && !report.Restore!.OldRingWrites)
+            yield return BackupReport.AboutOtherRing(report.Restore.Ring, place);
+        // What the operator must do comes last.
         foreach (var line in report.Restore!.Describe(data))
             yield return line;
-        if (report is { DryRun: false, Restore.Silent: false })
-            yield return BackupReport.AboutOtherRing(report.Restore.Ring, place);
     }
 }

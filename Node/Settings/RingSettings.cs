@@ -36,6 +36,9 @@ public sealed record RingSettings(ImmutableDictionary<string, SettingGroup> Grou
     public ImmutableDictionary<string, string> ValuesOf(string group) =>
         Groups.GetValueOrDefault(group)?.Values ?? ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>Whether the setting <see cref="Silent"/> is on.</summary>
+    public bool SaysSilent() => bool.TryParse(ValuesOf(Silent).GetValueOrDefault(OnlyValue), out var said) && said;
+
     /// <summary>The names of the groups that have values.</summary>
     public IEnumerable<string> Names() => Sorted().Where(group => group.Value.Values.Count > 0).Select(group => group.Key);
 

@@ -1,9 +1,11 @@
 using Connect.Backup;
 using Connect.Backup.Chains;
 using Connect.Backup.Format;
+using Connect.Backup.Full;
 using Connect.Backup.Restoring;
 using Connect.Backup.Stores;
 using Connect.Backup.Support;
+using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Cli.Verbs;
 using Connect.Node;
@@ -99,8 +101,11 @@ public sealed class TakeOverTests : IDisposable
         Assert.Contains(toDo, step => step.Contains("The files are in the database", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void A_copy_has_no_mail_server_and_is_not_the_successor_of_its_original()
+    [Theory]
+    [InlineData(nameof(RestoreKind.Plain), true, true)]
+    [InlineData(nameof(RestoreKind.Copy), true, false)]
+    [InlineData(nameof(RestoreKind.TakeOver), false, true)]
+    public void Only_a_takeover_sends_and_a_copy_follows_its_original_only_when_it_sends_too(string kind, bool isSilent, bool follows)
     {
         var own = RingSettings.Empty.With(
             RingSettings.Mail,
@@ -108,11 +113,43 @@ public sealed class TakeOverTests : IDisposable
             "n1",
             DateTimeOffset.UtcNow
         );
-        Assert.True(OptionalSettings.Of(own).Mail.IsSetUp);
-        var copy = RestoredSettings.None.For(Empty, isCopy: true).On(own);
-        Assert.Equal((true, false), (OptionalSettings.Of(copy).IsSilent, OptionalSettings.Of(copy).Mail.IsSetUp));
-        Assert.Empty(copy.ValuesOf(Lineage.Group));
-        Assert.False(OptionalSettings.Of(RestoredSettings.None.For(Empty, isCopy: false).On(copy)).IsSilent);
+        var original = Empty;
+        var ring = RestoredSettings.None.For(original, Enum.Parse<RestoreKind>(kind)).On(own);
+        Assert.Equal((isSilent, !isSilent), (OptionalSettings.Of(ring).IsSilent, OptionalSettings.Of(ring).Mail.IsSetUp));
+        Assert.Equal(follows, Lineage.Ancestors(ring).Contains(Id(original)));
+        Assert.Equal([Id(original)], Lineage.Ancestors(ring.With(RingSettings.Silent, [], "n1", DateTimeOffset.UtcNow)));
+        Assert.False(OptionalSettings.Of(RestoredSettings.None.For(original, RestoreKind.TakeOver).On(ring)).IsSilent);
+    }
+
+    [Fact]
+    public async Task A_restore_without_an_option_is_silent_and_ends_with_the_command_that_lets_it_send()
+    {
+        var (report, settings) = await RestoreAsync(await WriteAsync(Empty, Cheap, withIndex: false));
+        Assert.True(report.Restore!.Silent);
+        Assert.True(OptionalSettings.Of(settings).IsSilent);
+        Assert.Equal("connect settings unset silent --data d", report.Restore.Describe(" --data d").Last().Trim());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_old_sheet_restores_the_newer_board_or_names_its_sheet_and_the_option_for_the_older_one(bool isContinuous)
+    {
+        var first = await WriteAsync(Empty, Cheap, isContinuous);
+        var (_, settings) = await RestoreAsync(first);
+        var second = await WriteAsync(Empty with { Settings = settings, CreatedAt = first.CreatedAt.AddDays(1) }, Cheap, isContinuous);
+        var notes = (await RestoreAsync(first)).Report.Restore!;
+        Assert.Equal((Id(second), Id(first)), (notes.Ring, notes.Instead));
+        Assert.Equal(Id(first), (await RestoreAsync(first, RestoreKind.Copy)).Report.Restore!.Ring);
+
+        var newSheet = new Passphrase("another long passphrase") { WorkFactor = 10 };
+        await WriteAsync(second with { CreatedAt = second.CreatedAt.AddDays(1) }, newSheet, isContinuous);
+        string[] command = ["restore", _folder.Path, "--ring", Id(first), "--verify-only", .. PassphraseOptions(_folder.Path)];
+        var (code, _, error) = await RunAsync(command);
+        Assert.Equal(ExitCodes.Failed, code);
+        foreach (var refusal in (string[])[error, (await Assert.ThrowsAsync<BackupException>(() => RestoreAsync(first))).Message])
+            Assert.Matches($@"(?s)newer\s+recovery\s+sheet.*--ring\s+{Id(second)}.*--ignore-newer", refusal);
+        Assert.Equal(Id(first), (await RestoreAsync(first, ignoresNewer: true)).Report.Restore!.Ring);
     }
 
     [Fact]
@@ -190,7 +227,6 @@ public sealed class TakeOverTests : IDisposable
     [Theory]
     [InlineData("add --yes", "--take-over")]
     [InlineData("cannot be used together", "--take-over", "--copy")]
-    [InlineData("needs --take-over", "--ignore-newer")]
     public async Task A_script_must_confirm_a_takeover(string says, params string[] options)
     {
         Assert.SkipWhen(OperatorAction.IsAtTerminal, "The command would ask.");
@@ -226,18 +262,56 @@ public sealed class TakeOverTests : IDisposable
     /// <summary>The first backup of a ring that was restored from another one.</summary>
     private Task<BackupHeader> BackUpAsync(BackupHeader? origin, Passphrase passphrase)
     {
-        var settings = origin is null ? null : RestoredSettings.None.For(origin, isCopy: false).On(RingSettings.Empty);
+        var settings = origin is null ? null : RestoredSettings.None.For(origin, RestoreKind.Plain).On(RingSettings.Empty);
         return WriteAsync(Empty with { Settings = settings, CreatedAt = (origin ?? Empty).CreatedAt.AddDays(1) }, passphrase);
     }
 
-    private async Task<BackupHeader> WriteAsync(BackupHeader header, Passphrase passphrase)
+    private async Task<BackupHeader> WriteAsync(BackupHeader header, Passphrase passphrase, bool withIndex = true)
     {
         var name = BackupName.Of(header);
         BackupWriter.Write(_folder.At(name.Text), passphrase, header, _ => []);
         var chain = await Chain.OpenAsync(_store, name.Ring, passphrase, Cancel);
         var index = $"{Run.FolderOf(name.Ring)}/{name.Stem}_{chain.Key.Tag}.index";
-        await chain.PutAsync(index, chain.Key.Seal(index, new Checkpoint(null, [])), Cancel);
+        if (withIndex)
+            await chain.PutAsync(index, chain.Key.Seal(index, new Checkpoint(null, [])), Cancel);
         await Lineage.WriteAsync(_store, header, Cancel);
         return header;
+    }
+
+    /// <returns>With the settings that the new ring gets.</returns>
+    private async Task<(BackupReport Report, RingSettings Settings)> RestoreAsync(
+        BackupHeader sheet,
+        RestoreKind kind = RestoreKind.Plain,
+        bool ignoresNewer = false
+    )
+    {
+        using var run = new RestoreRun(new(_folder.Path), Cheap, TemporaryServers.Local, SilentProgress.Instance)
+        {
+            Ring = Id(sheet),
+            Kind = kind,
+            IgnoresNewer = ignoresNewer,
+        };
+        var target = new NewRing();
+        return (await run.RestoreAsync(target, dryRun: false, Cancel), target.Settings);
+    }
+
+    /// <summary>Keeps the settings of a restore, and starts no board.</summary>
+    private sealed class NewRing : IRestoreTarget
+    {
+        public string Name => "a new ring";
+
+        public string TokenFile => "token";
+
+        public Guid RingId { get; } = Guid.NewGuid();
+
+        public RingSettings Settings { get; private set; } = RingSettings.Empty;
+
+        public Task CheckAsync(BackupFile backup, RestoredSettings settings, CancellationToken cancel) => Task.CompletedTask;
+
+        public Task<string?> RestoreAsync(BackupFile backup, RestoredSettings settings, CancellationToken cancel)
+        {
+            Settings = settings.On(Settings);
+            return Task.FromResult<string?>(null);
+        }
     }
 }

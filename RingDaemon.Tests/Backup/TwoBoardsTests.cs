@@ -220,7 +220,10 @@ public sealed class TwoBoardsTests : IDisposable
 
     private Board NewBoard(BackupHeader? origin)
     {
-        var header = Empty with { Settings = origin is null ? null : RestoredSettings.None.For(origin, false).On(RingSettings.Empty) };
+        var header = Empty with
+        {
+            Settings = origin is null ? null : RestoredSettings.None.For(origin, RestoreKind.TakeOver).On(RingSettings.Empty),
+        };
         var node = new NodeSettings { Name = "n1", StateFolder = Directory.CreateDirectory(_folder.At($"{header.RingId}")).FullName };
         var settings = new RingSettingsKeeper(node, _keys, new FakeAudit());
         settings.Set(RingSettings.Mail, [new("host", "mail.example"), new("from", "board@board.example")]);

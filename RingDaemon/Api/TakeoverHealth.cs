@@ -20,8 +20,8 @@ public static class TakeoverHealth
     {
         if (isSilent && decision is not { IsReplaced: true })
         {
-            const string Reason = "it sends no webhooks, push messages, emails or alerts, so that nothing arrives twice";
-            var fix = $"only if it replaces the original board: {commands.Verb($"settings unset {RingSettings.Silent}")}";
+            const string Reason = "it sends no emails, webhooks, push messages or alerts, because it may be a second board";
+            var fix = $"if it is the real board and the original is off: {commands.Verb($"settings unset {RingSettings.Silent}")}";
             report = report with { Warnings = [.. report.Warnings, new("", ProblemKind.Silent, Reason, fix)] };
         }
         if (decision is null)

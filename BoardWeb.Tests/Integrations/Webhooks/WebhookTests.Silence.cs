@@ -40,7 +40,8 @@ public sealed partial class WebhookTests
         Assert.Empty(receiver.Deliveries);
         using var owner = new PlainBrowser(node.Url);
         await owner.SignInAsync("administrator", token);
-        Assert.NotNull((await owner.GoAsync("/hooks")).QuerySelector("#silent"));
+        foreach (var page in (string[])["/admin", "/admin/mail", "/admin/backups", "/hooks"])
+            Assert.Contains("unset silent", (await owner.GoAsync(page)).QuerySelector("#silent")!.TextContent, StringComparison.Ordinal);
 
         await ChangeAsync(new(null, ["silent"]));
         await receiver.WaitAsync(1).WithJobAsync("webhooks", node);

@@ -62,7 +62,8 @@ public sealed class TotalLossStories
 
         await ring.LoseAsync();
         var trial = await ring.ReadAsync("restore", "--ring", first.Ring, "--verify-only");
-        var newer = (string)Assert.Single(trial["restore"]!["newerRings"]!.AsArray())!;
+        var newer = (string)trial["restore"]!["ring"]!;
+        Assert.NotEqual(first.Ring, newer);
         var report = await ring.RestoreAsync(["--ring", first.Ring, .. TakeOver, .. OneNode]);
         Assert.Equal(newer, (string)report["restore"]!["ring"]!);
         Assert.Empty(await first.Topic.MissingOnAsync(ring.Outside));
@@ -92,7 +93,8 @@ public sealed class TotalLossStories
         Assert.Equal([empty, first.Ring, second.Ring], listed.OrderBy(r => (long)r!["posts"]!).Select(r => (string)r!["ring"]!));
         Assert.Distinct(listed.Select(r => (long)r!["posts"]!));
 
-        await ring.RestoreAsync(["--ring", second.Ring, .. OneNode]);
+        await ring.RestoreAsync(["--ring", first.Ring, .. OneNode]);
+        await ring.Ring.UntilAsync(status => status.Warnings.Any(found => found.Problem == ProblemKind.Silent.Name), "a silent board");
         Assert.Empty(await first.Topic.MissingOnAsync(ring.Outside));
         Assert.Empty(await second.Topic.MissingOnAsync(ring.Outside));
     }

@@ -63,6 +63,11 @@ public sealed class RingSettingsCommands(
             return new(null, refused);
         if (changed.Groups.ContainsKey(RingSettings.Acme) && AcmeSettings.In(changed) is null)
             notes.Add("Without acme, nothing renews the board's certificate. Give each machine your own, before this one expires.");
+        if (keeper.Current.Merge(changed).SaysSilent() && Succession.In(keeper.Current) is not { IsReplaced: true })
+            notes.Add(
+                "This board is a copy that sends nothing. If it is the real board and the original is off, run: "
+                    + RingCommands.Of(settings).Verb($"settings unset {RingSettings.Silent}")
+            );
         var trip = change.NoCheck ? [] : await TryTripAsync(tried, TripEnds - time.GetElapsedTime(began), cancel);
         if (change.DryRun)
             return new(new(Shown(keeper.Current.Merge(changed)), nodes, notes) { Trip = trip }, Trial.Passed);
