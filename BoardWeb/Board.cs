@@ -128,7 +128,7 @@ public static class Board
         services.AddSingleton<GuardedSettings>();
         services.AddFileStoreWork();
         services.AddWebhooks();
-        services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddSingleton<AlertLog>();
+        services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddSingleton<AlertLog>().AddSingleton<BackupNeed>();
         services.AddJobs<AlertWatch>().AddJobs<AlertPings>();
         services.AddSingleton<TopicPageReader>().AddSingleton<KeptLists>();
         services.AddSingleton<ComponentHtml>().AddSingleton<Authors>().AddSingleton<TopicRowHtml>().AddSingleton<HereHtml>();

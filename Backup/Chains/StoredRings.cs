@@ -1,6 +1,7 @@
 using Connect.Backup.Format;
 using Connect.Backup.Stores;
 using Connect.Backup.Support;
+using Connect.Node.Settings;
 
 namespace Connect.Backup.Chains;
 
@@ -23,6 +24,20 @@ internal static class StoredRings
                 rings.Add(ring);
         }
         return rings;
+    }
+
+    /// <summary>The other rings whose backups nobody deletes: those that a ring has replaced, and those that have stopped backing up.
+    /// A silent board names none, because its original can be the real one.</summary>
+    /// <param name="fulls">The full backups of all rings in the place.</param>
+    /// <param name="settings">Those of <paramref name="own"/>.</param>
+    public static List<string> Old(IEnumerable<BackupName> fulls, string own, RingSettings settings, DateTimeOffset now)
+    {
+        if (settings.SaysSilent())
+            return [];
+        string[] replaced = [.. Lineage.Ancestors(settings), .. Succession.In(settings)?.Rings ?? []];
+        var stopped = now.AddDays(-BackupSettings.DefaultKeep);
+        var old = fulls.GroupBy(full => full.Ring).Where(ring => replaced.Contains(ring.Key) || ring.All(full => full.Time < stopped));
+        return [.. old.Select(ring => ring.Key).Except([own]).Order(StringComparer.Ordinal)];
     }
 
     /// <summary>The newest ring is never taken by itself: it can be an empty node, or a copy that somebody has restored for a test.

@@ -94,6 +94,7 @@ internal sealed class ChainSender(
             Bytes = (overview?.OtherBytes ?? 0) + (current?.Sender.Head.Bytes ?? 0),
             Fault = _foreign ?? current?.Sender.Objects.Fault,
             Memory = Watch.Memory,
+            OldRings = Watch.OldRings,
             KeepsVersions = store.KeepsVersions,
         };
     }

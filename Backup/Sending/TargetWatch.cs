@@ -17,8 +17,12 @@ internal sealed class TargetWatch(NodeSettings node, IBackupStore store, Passphr
     /// <summary>The last file of the previous look, and all later ones. Any of them can be the first that an older copy lacks.</summary>
     private List<TargetMark> _marks = start.Last is { } last ? [last] : [];
     private volatile TargetMemory _memory = start;
+    private volatile List<string> _oldRings = [];
 
     public TargetMemory Memory => _memory;
+
+    /// <summary>The <see cref="StoredRings.Old"/> of the last look. Thread-safe.</summary>
+    public IReadOnlyList<string> OldRings => _oldRings;
 
     /// <summary>A run begins after this full backup.</summary>
     public void Begin(BackupName full, Checkpoint index)
@@ -52,7 +56,9 @@ internal sealed class TargetWatch(NodeSettings node, IBackupStore store, Passphr
         // Pieces come before the list, because pruning deletes them after their full backup.
         var gone = _memory.Vanished?.Mark;
         var absent = await AbsentAsync(gone is null ? _marks : [gone, .. _marks], cancel);
-        var fulls = await Chain.FullsAsync(store, ring, cancel);
+        var all = BackupName.In(await store.ListAsync(cancel));
+        var fulls = all.FindAll(full => full.Ring == ring);
+        _oldRings = StoredRings.Old(all, ring, RingSettingsFile.Of(node), time.GetUtcNow());
         if (_memory.Vanished is { } vanished && await IsBackAsync(vanished))
         {
             // The drive hides what was written in its place.

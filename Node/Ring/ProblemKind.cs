@@ -75,6 +75,7 @@ public sealed class ProblemKind
         TrialsKeepFailing = Add("the backup cannot be restored", "backups"),
         BackupsVanished = Add("backups have vanished from the target", "backups"),
         BoardLacksRows = Add("the backup has rows that the board lacks", "backups"),
+        OldBackups = Add("the target keeps the backups of an old ring", "backups"),
         Silent = Add("the board is a copy that sends nothing", "silent-copy"),
         Replaced = Add("another board has taken over", "two-boards"),
         ReplacedRuns = Add("a replaced board still runs", "two-boards"),
@@ -149,6 +150,8 @@ public sealed class ProblemKind
             OddMinority,
             RunsWithout,
             TablesDiffer,
+            NoBackup,
+            BackupOnOwnDisk,
         };
 
     /// <summary>The warnings that are sent once, as soon as they are reported. One must be reported for longer than

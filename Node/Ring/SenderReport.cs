@@ -50,6 +50,9 @@ public sealed record SenderReport
     /// <summary>The bucket keeps old versions of deleted backups, and its key may not delete them.</summary>
     public bool KeepsVersions { get; init; }
 
+    /// <summary>The rings that no longer go on, and whose backups are still in the target.</summary>
+    public IReadOnlyList<string> OldRings { get; init; } = [];
+
     /// <summary>Whether other nodes can leave the sending to this one.</summary>
     /// <param name="age">The time since this report.</param>
     public bool Suffices(TimeSpan age) => Fault is null && (UnprotectedSeconds ?? 0) + age.TotalSeconds < LateSeconds;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Xml.Linq;
+using Connect.Backup;
 using Connect.Backup.Chains;
 using Connect.Backup.Format;
 using Connect.Backup.Objects;
@@ -445,6 +446,33 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.EndsWith("give their passphrase.", (await ListAsync()).Describe().First(), StringComparison.Ordinal);
         var opened = await RingListing.OfAsync(await _stage.ChainAsync(other), Cancel);
         Assert.Contains("Later pieces: ", opened.Describe().First(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_sender_names_the_replaced_and_the_stopped_rings_in_its_target_and_deletes_none_of_their_backups()
+    {
+        var sender = await _stage.SenderAsync();
+        var (replaced, stopped) = (OtherRing(daysAgo: 1), OtherRing(daysAgo: 20));
+        OtherRing(daysAgo: 1); // another board that shares the target
+        _stage.Settings = RestoredSettings.None.For(replaced, RestoreKind.Plain).On(RingSettings.Empty);
+        await _stage.StepAsync(sender, after: 30);
+        Assert.Empty(sender.Report().OldRings);
+
+        _stage.Settings = _stage.Settings.With(RingSettings.Silent, [], "n1", _stage.Now);
+        await _stage.BackUpAsync(keep: 1);
+        await _stage.StepAsync(sender, after: 30);
+        Assert.Equivalent(new[] { BackupName.Of(replaced).Ring, BackupName.Of(stopped).Ring }, sender.Report().OldRings, strict: true);
+
+        File.Delete(Path.Combine(_stage.Target, BackupName.Of(replaced).Text));
+        await _stage.StepAsync(sender, after: 30);
+        Assert.Equal([BackupName.Of(stopped).Ring], sender.Report().OldRings);
+
+        BackupHeader OtherRing(int daysAgo)
+        {
+            var header = TestBackups.Empty with { CreatedAt = _stage.Now.AddDays(-daysAgo) };
+            BackupWriter.Write(Path.Combine(_stage.Target, BackupName.Of(header).Text), TestBackups.Cheap, header, _ => []);
+            return header;
+        }
     }
 
     [Fact]

@@ -177,6 +177,22 @@ public sealed class TargetKeeperTests : IDisposable
     }
 
     [Fact]
+    public void The_backups_of_an_old_ring_are_a_warning_with_the_command_that_deletes_them()
+    {
+        var node = new NodeBackup
+        {
+            Plan = Plan with { Version = 1 },
+            UnprotectedSeconds = 1,
+            Sender = new() { OldRings = ["9f2c41d0"] },
+            AllowsProblems = true,
+        };
+        var report = Judged(node, node);
+        Assert.Empty(report.Problems);
+        Assert.Equal(ProblemKind.OldBackups.Name, Assert.Single(report.Warnings).Problem);
+        Assert.Contains("backup --prune --ring 9f2c41d0", report.Warnings[0].Fix, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Unprotected_posts_are_a_problem_after_two_minutes_but_not_after_a_start_or_during_an_upgrade()
     {
         var full = new SenderReport

@@ -3,8 +3,8 @@ using Connect.Node.Settings;
 
 namespace Connect.RingDaemon.Api;
 
-/// <summary>Finds the backups that were set up and have stopped working. Such problems belong to no node, because every node still serves.
-/// Pure.</summary>
+/// <summary>Finds the backups that were set up and have stopped working, and those that nobody deletes. Such findings belong to no node,
+/// because every node still serves. Pure.</summary>
 public static class BackupProblems
 {
     /// <summary>The first backup of a large board on a slow line takes hours. One that takes longer hangs.</summary>
@@ -21,6 +21,7 @@ public static class BackupProblems
     )
     {
         RingProblem[] losses = [.. Losses([.. nodes.OfType<NodeBackup>()], commands)];
+        report = report with { Warnings = [.. report.Warnings, .. OldBackups(report.Backup!, commands)] };
         if (!nodes.All(node => node is { AllowsProblems: true }))
             return report with { Warnings = [.. report.Warnings, .. losses] };
         var limit = BackupStatus.PromisedSeconds + (alertSeconds > 0 ? alertSeconds : OptionalSettings.DefaultAlertAfterSeconds);
@@ -73,20 +74,32 @@ public static class BackupProblems
                 ProblemKind.BoardLacksRows,
                 $"the board has lost {node.Lacked!.Describe()} after {node.Lacked.Latest.UtcDateTime:u}. No old backup is deleted "
                     + $"until they are back, or you accept their loss with: {accept}",
-                RecoverCommand(node, commands)
+                BackupCommand(node, "--recover", commands)
             );
         }
     }
 
-    private static string RecoverCommand(NodeBackup node, RingCommands commands)
+    private static IEnumerable<RingProblem> OldBackups(BackupStatus status, RingCommands commands) =>
+        from target in status.Targets
+        from ring in target.Sender?.OldRings ?? []
+        select new RingProblem(
+            "",
+            ProblemKind.OldBackups,
+            $"the backups of the ring {ring} in {target.Plan!.Target} never expire, and keep all that was erased since. "
+                + "They can be the only copy of some posts",
+            $"when you no longer need them: {BackupCommand(target, $"--prune --ring {ring}", commands)}"
+        );
+
+    /// <summary>The command <c>backup</c> for the target of a node.</summary>
+    private static string BackupCommand(NodeBackup node, string options, RingCommands commands)
     {
         if (node.Plan?.Version is not null)
-            return commands.Verb("backup --recover");
+            return commands.Verb($"backup {options}");
         var hasFile = Installation.HasThisProgram && !Installation.IsForeground;
         var target = node.Plan?.Target is { Length: > 0 } known ? RingCommands.Quoted(known) : "TARGET";
         return commands.VerbOn(
             node.Node,
-            hasFile ? $"backup --recover --env-file {Installation.SettingsFolder}/{BackupSettings.OwnFile}" : $"backup {target} --recover"
+            hasFile ? $"backup {options} --env-file {Installation.SettingsFolder}/{BackupSettings.OwnFile}" : $"backup {target} {options}"
         );
     }
 }

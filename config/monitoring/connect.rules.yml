@@ -25,9 +25,8 @@ groups:
           summary: "{{ with $labels.on }}{{ . }}: {{ end }}{{ $labels.problem }}"
           runbook_url: docs/runbook/{{ $labels.runbook }}.md
 
-      # Having no backup is a state of the set-up, so its alert would never end. A backup that fails has one.
       - alert: ConnectWarning
-        expr: max by (ring, on, problem, runbook) (max_over_time(connect_ring_warning{runbook!="no-backup"}[1m]))
+        expr: max by (ring, on, problem, runbook) (max_over_time(connect_ring_warning[1m]))
         for: 15m
         labels:
           severity: info

@@ -36,6 +36,8 @@ public sealed partial class AlertPolicyTests
     [InlineData("its job \"digests\" keeps failing", 610)]
     [InlineData("takes no posts for now", 610)]
     [InlineData("has a wrong setting", 610)]
+    [InlineData("the board has no backup", 610)]
+    [InlineData("the backup is on the board's own disk", 610)]
     [InlineData("is in maintenance", (4 * Hour) + 10)]
     public void A_warning_that_can_pass_by_itself_must_last_longer(string name, int second)
     {
@@ -47,7 +49,7 @@ public sealed partial class AlertPolicyTests
     [Fact]
     public void Other_warnings_are_not_sent()
     {
-        _warnings = [new("", ProblemKind.NoBackup, "", ""), new("n1", "only a later release knows this", "", "")];
+        _warnings = [new("", ProblemKind.OldBackups, "", ""), new("n1", "only a later release knows this", "", "")];
         Run(Hour);
         Assert.Empty(_sent);
     }

@@ -25,6 +25,22 @@ public sealed class UnwatchedRingTests
     public Task A_warning_reaches_the_owner_once_on_MySQL() => WarnAsync(nameof(Engine.MySQL));
 
     [Fact]
+    public async Task The_owner_is_told_of_a_missing_backup_once_the_board_has_a_member()
+    {
+        await using var sink = SmtpSink.Start();
+        await using var stage = await SendingStage.StartAsync(nameof(Engine.MariaDB), settings => settings.Use(WithMail(sink)));
+        // Both warnings must last equally long, so they would share an email.
+        RingProblem[] warnings = [new("", ProblemKind.NoBackup, "", ""), new("n1", ProblemKind.WrongSetting, "", "")];
+        stage.A.Daemon.Ring = stage.B.Daemon.Ring = Report() with { Warnings = warnings };
+        var first = await sink.WaitAsync(Owner, "[test] Warning: ");
+        Assert.DoesNotContain("backup", first.TextBody, StringComparison.Ordinal);
+
+        using var member = await stage.MemberAsync("Ann");
+        var second = await sink.WaitAsync(Owner, "[test] Warning: the board has no backup");
+        Assert.Single(second.TextBody!.Split('\n'), line => line.StartsWith("Warning: ", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_ring_calls_its_watcher_only_while_it_is_healthy_can_deliver_alerts_and_is_no_copy()
     {
         await using var sink = SmtpSink.Start();

@@ -12,6 +12,7 @@ public sealed class AlertWatch(
     AlertReceivers receivers,
     AlertDelivery delivery,
     AlertLog saved,
+    BackupNeed backups,
     NodeSettings settings,
     TimeProvider time,
     ILogger<AlertWatch> log
@@ -69,7 +70,7 @@ public sealed class AlertWatch(
         _sent.Learn(await saved.ReadAsync(cancel), time.GetUtcNow());
         try
         {
-            var report = await daemon.RingAsync(cancel);
+            var report = await backups.ApplyAsync(await daemon.RingAsync(cancel), cancel);
             _reportedAt = time.GetTimestamp();
             var (elapsed, now) = (previous is { } at ? time.GetElapsedTime(at) : TimeSpan.Zero, time.GetUtcNow());
             if (receivers.AnyGets(WebhookEvent.RingHealth) && problems.Step(report, elapsed, now) is { } alert)

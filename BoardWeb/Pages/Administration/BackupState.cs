@@ -97,6 +97,7 @@ public sealed record BackupState(RingReport? Report, RingSettings Shared)
             var kind when kind == ProblemKind.BackupTooOld => T["Overview.BackupTooOld", warning.Node],
             var kind when kind == ProblemKind.BackupBehind => T["Backups.Behind", warning.Node],
             var kind when kind == ProblemKind.TrialFailed => T["Backups.Trial"],
+            var kind when kind == ProblemKind.OldBackups => T["Backups.OldRing"],
             _ => null,
         };
 }
