@@ -32,11 +32,11 @@ internal sealed class InsertApplier
     private bool _isWanted;
 
     /// <param name="connection">A session with all rights on a server that has the rows of the backup.</param>
-    /// <param name="withRing">Also applies inserts into the table <c>ring</c>, which a restore must not have.</param>
-    public InsertApplier(DbConnection connection, BackupPosition position, bool withRing = false)
+    /// <param name="tables">Only the inserts into these are applied.</param>
+    public InsertApplier(DbConnection connection, BackupPosition position, IEnumerable<string> tables)
     {
         (_connection, _backedUp) = (connection, GtidSet.Parse(position.Engine, position.Executed));
-        _tables = [.. BoardSchema.Tables.Where(table => withRing || table != "ring").Select(table => (position.Schema, table))];
+        _tables = [.. tables.Select(table => (position.Schema, table))];
         connection.Execute(
             position.Engine == Engine.MariaDB ? "SET GLOBAL slave_exec_mode = IDEMPOTENT" : "SET rbr_exec_mode = IDEMPOTENT"
         );

@@ -8,6 +8,7 @@ using Connect.Backup.Stores;
 using Connect.Backup.Support;
 using Connect.Node;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Replication.Logs;
 
@@ -24,6 +25,8 @@ internal sealed partial class LogReplay(string folder) : IDisposable
 
     /// <summary>Missing transactions are only reported.</summary>
     public bool AllowGaps { get; init; }
+
+    public bool DropLaterRestrictions { get; init; }
 
     /// <summary>Null until <see cref="ExtendAsync"/> has succeeded.</summary>
     public ReplayResult? Result { get; private set; }
@@ -51,10 +54,11 @@ internal sealed partial class LogReplay(string folder) : IDisposable
         void Combine(DbConnection connection, string server)
         {
             RestoredBoard.InsertRows(connection, server, backup, cancel);
-            var applier = new InsertApplier(connection, position);
+            var applier = new InsertApplier(connection, position, BoardSchema.Tables.Except([CoreTables.Ring.Name]));
             progress.Doing($"Applying the binary logs in {folder}");
             Apply(part.Events(cancel), applier, cancel);
             CheckComplete(applier);
+            var kept = Until is null || DropLaterRestrictions ? 0 : KeepLater(connection, position, part, cancel);
             var (saved, contents) = (backup.Header.Objects, BucketContent.On(connection));
             var header = backup.Header with
             {
@@ -67,7 +71,7 @@ internal sealed partial class LogReplay(string folder) : IDisposable
                 Objects = BucketContent.ObjectsOf(contents, () => saved?.Key ?? "", c => saved?.Sizes.ContainsKey(c.Id) == true),
             };
             BackupWriter.Write(path, passphrase, header, table => BoardSnapshot.Rows(connection, table, cancel));
-            Result = new(header.Rows - backup.Header.Rows, applier.Missing) { Warnings = part.Warnings };
+            Result = new(header.Rows - backup.Header.Rows, applier.Missing) { KeptRestrictions = kept, Warnings = part.Warnings };
         }
 
         progress.Doing($"Restoring the backup into a temporary {binaries.Engine} server");
@@ -85,7 +89,7 @@ internal sealed partial class LogReplay(string folder) : IDisposable
         {
             try
             {
-                Apply(LogFile.Events(file), new(connection, start, withRing: true), cancel);
+                Apply(LogFile.Events(file), new(connection, start, BoardSchema.Tables), cancel);
             }
             catch (Exception e) when (e is BackupException or DbException or IOException)
             {
@@ -120,6 +124,19 @@ internal sealed partial class LogReplay(string folder) : IDisposable
             cancel.ThrowIfCancellationRequested();
             applier.Take(next);
         }
+    }
+
+    /// <returns>The number of rows after the time that restrict or erase.</returns>
+    private static long KeepLater(DbConnection connection, BackupPosition position, LogsUntil part, CancellationToken cancel)
+    {
+        var later = new LaterRestrictions(connection);
+        later.Receive(tables => Apply(part.Readable(), new(connection, position, tables), cancel));
+        later.Settle();
+        var (rows, warnings) = later.Keep();
+        part.Warnings.AddRange(warnings);
+        if (part.LaterDamage is { } damage)
+            part.Warnings.Add($"{damage} Later restrictions and erasures can be missing. Repeat them.");
+        return rows;
     }
 
     private void CheckComplete(InsertApplier applier)

@@ -36,6 +36,8 @@ internal sealed class LogsUntil
                 throw new BackupException($"{damage.Message} The last time that these logs reach is {Text(reach)}.", damage);
             if (whole < until)
                 Warnings.Add(damage.Message);
+            else
+                LaterDamage = damage.Message;
         }
         Time = until;
         if (_timeline.Reach < until)
@@ -59,15 +61,24 @@ internal sealed class LogsUntil
     /// <summary>What can be missing, in sentences.</summary>
     public List<string> Warnings { get; } = [];
 
+    /// <summary>Why the logs cannot be read to their end, if that is after the time; otherwise null.</summary>
+    public string? LaterDamage { get; }
+
+    /// <summary>All events that can be read, also those after the time.</summary>
+    public IEnumerable<LogEvent> Readable()
+    {
+        using var events = _events.GetEnumerator();
+        for (var read = 0L; read < _readable && events.MoveNext(); read++)
+            yield return events.Current;
+    }
+
     /// <summary>The wanted transactions. The GTID of each server's next one follows, so that a gap before it is noticed.</summary>
     public IEnumerable<LogEvent> Events(CancellationToken cancel)
     {
         Dictionary<uint, long> commits = [];
-        using var events = _events.GetEnumerator();
-        for (var read = 0L; read < _readable && events.MoveNext(); read++)
+        foreach (var next in Readable())
         {
             cancel.ThrowIfCancellationRequested();
-            var next = events.Current;
             var passed = commits.GetValueOrDefault(next.ServerId);
             var left = _timeline.WantedOf(next.ServerId) - passed;
             if (left > 0 || next.Kind == LogEventKind.Format || (left == 0 && next.Gtid is not null))

@@ -110,8 +110,7 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
             union.Add(full, cancel);
         union.Flush();
         later?.Settle();
-        var hadAdministrator = later?.HasAdministrator() == true;
-        var kept = DropLaterRestrictions ? 0 : later?.Keep() ?? 0;
+        (long Rows, string[] Warnings) kept = DropLaterRestrictions || later is null ? (0, []) : later.Keep();
         var header = union.Complete(copies, Plan.Time, (name, content) =>
         {
             var file = chain.Store.Locate($"{BackupObjects.FolderPrefix}{chain.Ring}/{name}");
@@ -119,13 +118,12 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
             Plan.Losses.Add(new($"{file} is missing.", written >= Until ? DateTimeOffset.MinValue : written));
         });
         var warnings = Plan.Judge();
-        if (hadAdministrator && !later!.HasAdministrator())
-            warnings.Add($"All administrators of that time have lost their role since. {LaterRestrictions.DropOption} gives it back.");
+        warnings.AddRange(kept.Warnings);
         if (header.Objects is { Missing.Count: > 0 and var missing })
             warnings.Add($"{missing:N0} files were not copied from the bucket.");
         var first = Plan.Fulls[0].Header;
         var newMissing = header.Objects?.Missing.Except(first.Objects?.Missing ?? []).Count() ?? 0;
-        Result = new(pieces, header.Rows - first.Rows, kept, warnings) { NewMissingObjects = newMissing };
+        Result = new(pieces, header.Rows - first.Rows, kept.Rows, warnings) { NewMissingObjects = newMissing };
         return header with { CreatedAt = Plan.Time };
     }
 

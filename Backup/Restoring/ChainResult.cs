@@ -14,8 +14,7 @@ internal sealed record ChainResult(int Pieces, long Rows, long KeptRestrictions,
     {
         yield return $"Rows after the full backup: {Rows:N0}, from {Pieces:N0} {(Pieces == 1 ? "piece" : "pieces")}.";
         if (keepsRestrictions)
-            yield return $"Later restrictions and erasures that were found and kept: {KeptRestrictions:N0}. "
-                + $"To undo those of a vandal, restore with {LaterRestrictions.DropOption}.";
+            yield return LaterRestrictions.Describe(KeptRestrictions);
         foreach (var warning in Warnings)
             yield return $"Warning: {warning}";
     }

@@ -26,6 +26,7 @@ internal sealed class LaterRestrictions
     private static readonly HashSet<string> Waiting =
     [
         .. Rules.Keys.Select(table => table.Name),
+        .. LaterWords.Tables.Select(table => table.Name),
         .. Subjects,
         "decision",
         "channel",
@@ -41,8 +42,25 @@ internal sealed class LaterRestrictions
             Execute($"DROP TABLE IF EXISTS later_{table}; CREATE TABLE later_{table} LIKE `{table}`");
     }
 
+    /// <summary>The line of a report about the result of <see cref="Keep"/>.</summary>
+    public static string Describe(long kept) =>
+        $"Later restrictions, removals and erasures that were found and kept: {kept:N0}. "
+        + $"To undo those of a vandal, restore with {DropOption}.";
+
     /// <summary>Where the later rows of a table go; null if none is needed.</summary>
     public static string? TableFor(string table) => Waiting.Contains(table) ? $"later_{table}" : null;
+
+    /// <summary>For a source that knows only the real names of the tables: what it inserts meanwhile counts as later rows.</summary>
+    /// <param name="insert">Gets the tables into which it may insert.</param>
+    public void Receive(Action<IEnumerable<string>> insert)
+    {
+        Swap();
+        insert(Waiting);
+        Swap();
+
+        void Swap() =>
+            Execute($"RENAME TABLE {string.Join(", ", Waiting.Select(t => $"`{t}` TO aside, later_{t} TO `{t}`, aside TO later_{t}"))}");
+    }
 
     /// <summary>Takes the rows that only seem to be later: those that were sent again, and the copies that an earlier move has made.
     /// </summary>
@@ -61,22 +79,26 @@ internal sealed class LaterRestrictions
     }
 
     /// <summary>Follows <see cref="Settle"/>.</summary>
-    /// <returns>The number of rows that restrict or erase.</returns>
-    public long Keep()
+    /// <returns>The number of rows that restrict or erase, and what the operator must know about the result.</returns>
+    public (long Rows, string[] Warnings) Keep()
     {
+        var hadAdministrator = HasAdministrator();
+        var words = new LaterWords(_connection);
         Execute("INSERT INTO channel SELECT * FROM later_channel");
         CloseMoves();
         var kept = KeepDecisions();
         foreach (var (table, rule) in Rules)
             kept += Execute($"INSERT INTO `{table}` SELECT x.* FROM later_{table} x WHERE ({rule}) AND {HasSubjects(table)}");
+        kept += words.Keep();
         // These say who really wrote the rows.
-        foreach (var table in Rules.Keys.Append(CoreTables.Decision))
+        foreach (var table in Rules.Keys.Union(LaterWords.Tables).Union([CoreTables.Decision]))
             Execute($"INSERT INTO act SELECT x.* FROM later_act x JOIN `{table}` r ON r.id = x.row_id WHERE x.table_name = '{table}'");
-        return kept;
+        const string Lost = $"All administrators of that time have lost their role since. {DropOption} gives it back.";
+        return (kept, hadAdministrator && !HasAdministrator() ? [Lost] : []);
     }
 
     /// <summary>Demotions are kept and promotions are not, so a board that has changed hands can lose all of them.</summary>
-    public bool HasAdministrator() =>
+    private bool HasAdministrator() =>
         _connection.ExecuteScalar<bool>(
             $"""
             SELECT EXISTS (SELECT 1 FROM decision x WHERE x.property = '{AccountKinds.Role}' AND x.value = 'administrator'
@@ -128,6 +150,8 @@ internal sealed class LaterRestrictions
             "x.body IS NULL AND EXISTS (SELECT 1 FROM document e WHERE e.collection = x.collection AND e.doc_key = x.doc_key)"
         );
         rules[CoreTables.Document] += $" OR {HasDecision("x.id", ErasureKinds.Erased)}";
+        // Only moderators can do these. Anyone can remove a shape, so that is undone.
+        rules[CoreTables.DrawingEdit] = """x.body REGEXP '^[{]"op":"(clear|restore)"'""";
         // Without the edit, a hidden version would be the current text.
         rules[CoreTables.PostRevision] = $"""
             x.kind = 'erase'

@@ -1,3 +1,5 @@
+using Connect.Node.Database;
+
 namespace Connect.BoardWeb.Data;
 
 /// <summary>
@@ -6,17 +8,17 @@ namespace Connect.BoardWeb.Data;
 /// </summary>
 public static class IdMarks
 {
-    private const byte DerivedMark = 0xFF;
+    private const byte DerivedMark = IdTag.Derived;
 
     private const int MarkAt = 15;
 
-    private static ReadOnlySpan<byte> Tag => [0xC0, 0x77, 0xEC];
+    private static ReadOnlySpan<byte> Tag => IdTag.Bytes;
 
     /// <param name="mark">0 to 254.</param>
     public static Guid With(Guid id, byte mark) => Ids.Of([.. Ids.Bytes(id).AsSpan(0, MarkAt - Tag.Length), .. Tag, mark]);
 
     /// <summary>Null if the id has no mark.</summary>
-    public static byte? Of(Guid id) => Ids.Bytes(id) is var bytes && bytes.AsSpan(0, MarkAt).EndsWith(Tag) ? bytes[MarkAt] : null;
+    public static byte? Of(Guid id) => IdTag.MarkOf(Ids.Bytes(id));
 
     /// <summary>The id for a row that nobody has decided. It repeats what follows from other rows, for SQL and for earlier
     /// releases.</summary>

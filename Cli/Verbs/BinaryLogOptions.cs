@@ -29,7 +29,8 @@ internal sealed class BinaryLogOptions
     };
     private readonly Option<bool> _drop = new(LaterRestrictions.DropOption)
     {
-        Description = "With --until: also undo later bans, deletions, erasures and changed passwords, such as those of a vandal",
+        Description =
+            "With --until: also undo later bans, removals, erasures, edits of moderators and changed passwords, such as those of a vandal",
     };
 
     /// <summary>Adds the options to a command.</summary>
@@ -47,7 +48,12 @@ internal sealed class BinaryLogOptions
         if (parse.GetValue(_drop) && until is null)
             throw new UsageException($"{LaterRestrictions.DropOption} needs a time. Name it with --until TIME.");
         if (parse.GetValue(_folder) is { } folder)
-            return new(folder) { Until = until, AllowGaps = allowGaps };
+            return new(folder)
+            {
+                Until = until,
+                AllowGaps = allowGaps,
+                DropLaterRestrictions = parse.GetValue(_drop),
+            };
         if (isFile && (until is not null || allowGaps))
             throw new UsageException(
                 "With one file, --until and --allow-gaps need binary logs. Name its folder instead, or add --binary-logs DIR."

@@ -163,10 +163,10 @@ internal static class RestoreVerb
             _ => $"Restored {report.File} to {into}. All digests are equal.",
         };
         yield return report.Describe();
-        foreach (var line in report.FromLogs?.Describe() ?? report.FromPieces?.Describe(point.KeepsRestrictions) ?? [])
+        foreach (
+            var line in report.FromLogs?.Describe(point.KeepsRestrictions) ?? report.FromPieces?.Describe(point.KeepsRestrictions) ?? []
+        )
             yield return line;
-        if (report.FromLogs is not null && point.KeepsRestrictions)
-            yield return "With --binary-logs, later restrictions and erasures are not kept. Repeat them.";
         if (!report.DryRun)
         {
             yield return report.Board is null

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Xml.Linq;
 using Connect.Backup;
 using Connect.Backup.Chains;
@@ -573,6 +574,61 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
                 board.Column("ended_session", "began_at"),
             ];
         }
+    }
+
+    [Fact]
+    public async Task Going_back_keeps_out_what_a_moderator_took_out_of_any_text_also_after_a_move()
+    {
+        var sender = await _stage.SenderAsync();
+        var (ann, moderator) = (await _stage.InsertAsync("account", "'Rude Ann', 'rudeann'"), _stage.NextId());
+        var topic = await _stage.InsertAsync("topic", $"{await _stage.InsertAsync("channel", "'', 'open', ''")}, {ann}, 'Bob lies', NULL");
+        var (edited, moved, shared) = (await PostAsync("a secret"), await PostAsync("b secret"), await PostAsync("c list"));
+        await WordAsync(ann, "rude");
+        await _stage.StepAsync(sender);
+        var time = _stage.Now;
+
+        await EditAsync(edited, moderator, "a");
+        await EditAsync(edited, ann, "spam");
+        var copy = await PostAsync("b secret");
+        await _stage.InsertAsync("post_revision", $"{moved}, {moderator}, 'delete', '{copy[2..]}', ''");
+        await EditAsync(copy, moderator, "b");
+        var contribution = $"{_stage.NextId()[..^8]}{Convert.ToHexString(IdTag.Bytes)}{IdTag.Contributes:X2}";
+        await _stage.SqlAsync($"INSERT INTO post_revision VALUES ({contribution}, 1, {shared}, {_stage.NextId()}, 'edit', 'spam', '')");
+        await WordAsync(moderator, "kind");
+        await _stage.InsertAsync("topic_tag", $"{topic}, {moderator}, 'rude', NULL, FALSE");
+        await _stage.InsertAsync("decision", $"{topic}, '{TopicKinds.Title}', 'Bob', {moderator}, ''");
+        await _stage.InsertAsync("decision", $"{ann}, '{ProfileKinds.Name}', 'ann/Ann', {moderator}, ''");
+        foreach (var op in (string[])["remove", "clear"])
+            await _stage.InsertAsync("drawing_edit", $$"""{{topic}}, {{moderator}}, '{"op":"{{op}}"}'""");
+        await _stage.StepAsync(sender);
+
+        var board = await _stage.RestoreAsync(time);
+        Assert.Equal(["a b", "rude kind", "rude kind", "1 0", "rude kind Bob ann/Ann", """{"op":"clear"}"""], Texts(board));
+        var posts = string.Join(' ', new[] { edited, moved }.Select(id => Encoding.UTF8.GetString(Convert.FromHexString(id[2..]))));
+        Assert.Equal(posts, board.Column("post_revision", "post_id"));
+        Assert.Equal(["", "rude", "rude", "1", "rude", ""], Texts(await _stage.RestoreAsync(time, drop: true)));
+
+        Task<string> PostAsync(string text) => _stage.InsertAsync("post", $"{topic}, {ann}, NULL, '{text}', NULL");
+
+        Task EditAsync(string post, string by, string text) => _stage.InsertAsync("post_revision", $"{post}, {by}, 'edit', '{text}', ''");
+
+        async Task WordAsync(string by, string word)
+        {
+            await _stage.InsertAsync("poll", $"{edited}, {by}, 'open', '{word}', 'yes', FALSE, 0, 0, 0");
+            await _stage.InsertAsync("topic_event", $"{edited}, {by}, 'planned', 1, 0, FALSE, '', '{word}'");
+            await _stage.InsertAsync("decision", $"{ann}, '{ProfileKinds.About}', '{word}', {by}, ''");
+            await _stage.InsertAsync("topic_tag", $"{topic}, {by}, '{word}', NULL, TRUE");
+        }
+
+        static string[] Texts(RestoredChain board) =>
+            [
+                board.Column("post_revision", "body"),
+                board.Column("poll", "question"),
+                board.Column("topic_event", "place"),
+                board.Column("topic_tag", "given"),
+                board.Column("decision", "value"),
+                board.Column("drawing_edit", "body"),
+            ];
     }
 
     [Fact]

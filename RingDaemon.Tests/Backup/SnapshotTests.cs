@@ -109,6 +109,35 @@ public sealed class SnapshotTests(TestServers servers) : IDisposable
     [Theory, Trait("Run", "all")]
     [InlineData(Engine.MariaDB)]
     [InlineData(Engine.MySQL)]
+    public async Task Going_back_with_binary_logs_keeps_later_erasures_and_edits_of_moderators_unless_they_are_dropped(Engine engine)
+    {
+        using var server = await BoardAsync(engine);
+        var backup = await BackUpAsync(server, meanwhile: () => { });
+        var (time, post) = (DateTimeOffset.UtcNow.AddHours(1), NewId());
+        await server.AdminAsync(
+            $"""
+            USE connect; INSERT INTO post VALUES ({post}, 1, '', '', NULL, 'a secret', NULL);
+            SET TIMESTAMP = {time.AddMinutes(1).ToUnixTimeSeconds()};
+            INSERT INTO post VALUES ({NewId()}, 1, '', '', NULL, 'spam', NULL);
+            INSERT INTO post_revision VALUES ({NewId()}, 1, {post}, {NewId()}, 'edit', 'a', '');
+            INSERT INTO post_revision VALUES ({NewId()}, 1, {post}, {NewId()}, 'erase', NULL, '');
+            SET TIMESTAMP = DEFAULT
+            """
+        );
+        foreach (var (drop, revisions) in new[] { (false, 2L), (true, 0L) })
+        {
+            using var logs = new LogReplay(server.DataFolder) { Until = time, DropLaterRestrictions = drop };
+            var extended = await logs.ExtendAsync(backup, Cheap, TemporaryServers.Local, SilentProgress.Instance, default);
+            var rows = extended.Header.Tables.ToDictionary(table => table.Name, table => table.Rows);
+            Assert.Equal((1L, revisions, revisions), (rows["post"], rows["post_revision"], logs.Result!.KeptRestrictions));
+        }
+
+        static string NewId() => $"0x{Guid.CreateVersion7():N}";
+    }
+
+    [Theory, Trait("Run", "all")]
+    [InlineData(Engine.MariaDB)]
+    [InlineData(Engine.MySQL)]
     public async Task A_backup_and_binary_logs_of_a_table_with_more_columns_are_restored(Engine engine)
     {
         using var server = await BoardAsync(engine);

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
@@ -7,10 +8,10 @@ namespace Connect.BoardWeb.Forum.Posts;
 public static class CoauthorMark
 {
     /// <summary>It is no moderation.</summary>
-    public const byte Contributes = 0x40;
+    public const byte Contributes = IdTag.Contributes;
 
     /// <summary>A moderator has taken something out, also of their own shared post. It hides the earlier versions as in any post.</summary>
-    public const byte TakesOut = 0x41;
+    public const byte TakesOut = IdTag.TakesOut;
 
     public static bool IsOn(Guid edit) => IdMarks.Of(edit) is Contributes or TakesOut;
 
