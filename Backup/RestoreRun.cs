@@ -12,19 +12,6 @@ using Connect.Node.Settings;
 
 namespace Connect.Backup;
 
-/// <summary>What a restored board is to its original.</summary>
-internal enum RestoreKind
-{
-    /// <summary>It may be the real board or a second one. So it sends nothing until the operator says that it is the real one.</summary>
-    Plain,
-
-    /// <summary>It is a second board: it sends nothing, and no restore takes it in place of its original.</summary>
-    Copy,
-
-    /// <summary>It replaces a board that is lost, with its settings.</summary>
-    TakeOver,
-}
-
 /// <summary>The options of a <see cref="ChainRestore"/>.</summary>
 internal sealed record RestorePoint(DateTimeOffset? Until = null, bool AllowGaps = false, bool DropLaterRestrictions = false)
 {

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Connect.Backup;
 using Connect.Backup.Chains;
+using Connect.Backup.Restoring;
 using Connect.Backup.Support;
 using Connect.Node;
 

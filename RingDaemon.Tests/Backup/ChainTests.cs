@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Xml.Linq;
-using Connect.Backup;
 using Connect.Backup.Chains;
 using Connect.Backup.Format;
 using Connect.Backup.Objects;

@@ -18,8 +18,9 @@ public sealed class TakeoverCommands(RingSettingsKeeper keeper, IAudit audit, Ti
     /// <exception cref="SettingsException">That ring took part in no takeover that this one knows.</exception>
     public OperatorAnswer Keep(string ring, bool dryRun)
     {
+        var ofCopy = keeper.Current.SaysSilent() ? $" To let a restored board send, use: connect settings unset {RingSettings.Silent}" : "";
         var last = Succession.In(keeper.Current)
-            ?? throw new SettingsException("Nothing was changed: this board knows of no takeover, so there is nothing to decide.");
+            ?? throw new SettingsException($"Nothing was changed: this board knows of no takeover, so there is nothing to decide.{ofCopy}");
         if (!last.Rings.Contains(ring))
             throw new SettingsException(
                 $"Nothing was changed: '{ring}' is not a ring of the takeover. "
