@@ -68,10 +68,11 @@ public sealed class BackupPageTests
             {
                 Plan = plan,
                 UnprotectedSeconds = 8,
-                Sender = new() { KeepsVersions = true },
+                Sender = new() { KeepsVersions = true, OldRings = ["9f2c41d0"] },
             }
         );
         Assert.Contains("stay in the bucket as old versions", Text(await owner.GoAsync("/admin/backups"), "#settings"));
+        Assert.Matches("(?s)keep erased posts.*9f2c41d0", Text(await owner.GoAsync("/admin/backups"), "#protection"));
 
         using var member = new PlainBrowser(node.Url);
         await member.SignUpAsync("Ann");
