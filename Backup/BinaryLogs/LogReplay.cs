@@ -58,7 +58,7 @@ internal sealed partial class LogReplay(string folder) : IDisposable
             progress.Doing($"Applying the binary logs in {folder}");
             Apply(part.Events(cancel), applier, cancel);
             CheckComplete(applier);
-            var kept = Until is null || DropLaterRestrictions ? 0 : KeepLater(connection, position, part, cancel);
+            var (kept, aboutKept) = Until is null || DropLaterRestrictions ? (0, []) : KeepLater(connection, position, part, cancel);
             var (saved, contents) = (backup.Header.Objects, BucketContent.On(connection));
             var header = backup.Header with
             {
@@ -71,7 +71,12 @@ internal sealed partial class LogReplay(string folder) : IDisposable
                 Objects = BucketContent.ObjectsOf(contents, () => saved?.Key ?? "", c => saved?.Sizes.ContainsKey(c.Id) == true),
             };
             BackupWriter.Write(path, passphrase, header, table => BoardSnapshot.Rows(connection, table, cancel));
-            Result = new(header.Rows - backup.Header.Rows, applier.Missing) { KeptRestrictions = kept, Warnings = part.Warnings };
+            Result = new(header.Rows - backup.Header.Rows, applier.Missing)
+            {
+                KeptRestrictions = kept,
+                RestrictionWarnings = aboutKept,
+                Warnings = part.Warnings,
+            };
         }
 
         progress.Doing($"Restoring the backup into a temporary {binaries.Engine} server");
@@ -126,17 +131,21 @@ internal sealed partial class LogReplay(string folder) : IDisposable
         }
     }
 
-    /// <returns>The number of rows after the time that restrict or erase.</returns>
-    private static long KeepLater(DbConnection connection, BackupPosition position, LogsUntil part, CancellationToken cancel)
+    /// <inheritdoc cref="LaterRestrictions.Keep"/>
+    private static (long Rows, string[] Warnings) KeepLater(
+        DbConnection connection,
+        BackupPosition position,
+        LogsUntil part,
+        CancellationToken cancel
+    )
     {
         var later = new LaterRestrictions(connection);
-        later.Receive(tables => Apply(part.Readable(), new(connection, position, tables), cancel));
+        var applier = new InsertApplier(connection, position, LaterRestrictions.Tables);
+        later.Receive(() => Apply(part.Readable(), applier, cancel));
         later.Settle();
         var (rows, warnings) = later.Keep();
-        part.Warnings.AddRange(warnings);
-        if (part.LaterDamage is { } damage)
-            part.Warnings.Add($"{damage} Later restrictions and erasures can be missing. Repeat them.");
-        return rows;
+        var gap = part.Damage ?? (applier.Missing > 0 ? "The logs are not complete." : null);
+        return (rows, gap is null ? warnings : [.. warnings, $"{gap} Later restrictions and erasures can be missing. Repeat them."]);
     }
 
     private void CheckComplete(InsertApplier applier)

@@ -36,8 +36,7 @@ internal sealed class LogsUntil
                 throw new BackupException($"{damage.Message} The last time that these logs reach is {Text(reach)}.", damage);
             if (whole < until)
                 Warnings.Add(damage.Message);
-            else
-                LaterDamage = damage.Message;
+            Damage = damage.Message;
         }
         Time = until;
         if (_timeline.Reach < until)
@@ -61,8 +60,8 @@ internal sealed class LogsUntil
     /// <summary>What can be missing, in sentences.</summary>
     public List<string> Warnings { get; } = [];
 
-    /// <summary>Why the logs cannot be read to their end, if that is after the time; otherwise null.</summary>
-    public string? LaterDamage { get; }
+    /// <summary>Why the logs cannot be read to their end; null if they can.</summary>
+    public string? Damage { get; }
 
     /// <summary>All events that can be read, also those after the time.</summary>
     public IEnumerable<LogEvent> Readable()

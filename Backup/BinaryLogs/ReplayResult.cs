@@ -10,6 +10,9 @@ internal sealed record ReplayResult(long Rows, long MissingTransactions)
     /// <inheritdoc cref="ChainResult.KeptRestrictions"/>
     public long KeptRestrictions { get; init; }
 
+    /// <summary>What the operator must know about them, in sentences.</summary>
+    public IReadOnlyList<string> RestrictionWarnings { get; init; } = [];
+
     /// <summary>What else can be missing, in sentences.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -21,7 +24,7 @@ internal sealed record ReplayResult(long Rows, long MissingTransactions)
             yield return LaterRestrictions.Describe(KeptRestrictions);
         if (MissingTransactions > 0)
             yield return $"Warning: {MissingTransactions:N0} transactions are missing in the logs. Their posts were not restored.";
-        foreach (var warning in Warnings)
+        foreach (var warning in Warnings.Concat(RestrictionWarnings))
             yield return $"Warning: {warning}";
     }
 }

@@ -42,6 +42,9 @@ internal sealed class LaterRestrictions
             Execute($"DROP TABLE IF EXISTS later_{table}; CREATE TABLE later_{table} LIKE `{table}`");
     }
 
+    /// <summary>The tables whose later rows are needed.</summary>
+    public static IEnumerable<string> Tables => Waiting;
+
     /// <summary>The line of a report about the result of <see cref="Keep"/>.</summary>
     public static string Describe(long kept) =>
         $"Later restrictions, removals and erasures that were found and kept: {kept:N0}. "
@@ -51,11 +54,11 @@ internal sealed class LaterRestrictions
     public static string? TableFor(string table) => Waiting.Contains(table) ? $"later_{table}" : null;
 
     /// <summary>For a source that knows only the real names of the tables: what it inserts meanwhile counts as later rows.</summary>
-    /// <param name="insert">Gets the tables into which it may insert.</param>
-    public void Receive(Action<IEnumerable<string>> insert)
+    /// <param name="insert">It may insert only into <see cref="Tables"/>.</param>
+    public void Receive(Action insert)
     {
         Swap();
-        insert(Waiting);
+        insert();
         Swap();
 
         void Swap() =>

@@ -238,6 +238,9 @@ public sealed class SnapshotTests(TestServers servers) : IDisposable
         async Task AssertNeededAsync(string reason)
         {
             Assert.Equal(1, await PostsUntilAsync(server, backup, start.AddMinutes(15)));
+            using var early = new LogReplay(server.DataFolder) { Until = start.AddMinutes(15) };
+            await early.ExtendAsync(backup, Cheap, TemporaryServers.Local, SilentProgress.Instance, default);
+            Assert.Contains("erasures can be missing", Assert.Single(early.Result!.RestrictionWarnings), StringComparison.Ordinal);
             var refusal = await Assert.ThrowsAsync<BackupException>(() => PostsUntilAsync(server, backup, start.AddMinutes(35)));
             Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
         }
