@@ -42,10 +42,11 @@ public sealed class OptionalSettings
     internal OptionalSettings(OwnSettings own, RingSettings ring)
     {
         (_own, _ring) = (own, ring);
+        var isCopy = bool.TryParse(ring.ValuesOf(RingSettings.Silent).GetValueOrDefault(RingSettings.OnlyValue), out var said) && said;
         var second = ring.ValuesOf(RingSettings.SecondSource).GetValueOrDefault(RingSettings.OnlyValue);
         SecondSource = bool.TryParse(second, out var isOn) ? isOn : null;
         Takeover = Succession.In(ring);
-        IsSilent = ring.SaysSilent() || Takeover is { IsReplaced: true } || Installation.IsRestoring;
+        IsSilent = isCopy || Takeover is { IsReplaced: true } || Installation.IsRestoring;
         SendsAlerts = !IsSilent || Takeover is { IsReplaced: true };
         AlertMail = Part(MailPart, ReadMail) is { } mail && SendsAlerts ? mail : new();
         Mail = IsSilent ? new() : AlertMail;
