@@ -42,6 +42,7 @@ public sealed class PrometheusStories(MariaDbRing ring)
         await ring.AskDaemonAsync<OperatorAnswer>(HttpMethod.Post, "n3", "/v1/maintenance", new { on = false, dryRun = false });
         await ring.Local.StartAsync("n2", SilentProgress.Instance, TimeSpan.FromMinutes(2), TestContext.Current.CancellationToken);
         await ring.StartAsync("n1");
-        await prometheus.UntilAsync(Alerts, 0);
+        await prometheus.UntilAsync("""ALERTS{alertname="ConnectWarning", runbook="no-backup"}""", 1);
+        await prometheus.UntilAsync(Alerts, 1);
     }
 }
