@@ -144,17 +144,18 @@ internal sealed class RestoreRun(BackupTarget source, Passphrase passphrase, ITe
     {
         if (File is not null)
             return BackupName.In([File]) is [var name] ? new(name.Ring, new Dictionary<string, string[]>()) : null;
-        var follows = !IgnoresNewer && Kind != RestoreKind.Copy && Point.Until is null && Logs is null;
-        var choice = await RingChoice.OfAsync(_store, Ring, OwnRingsAsync, follows, cancel);
-        if (follows)
-            return await choice.FollowAsync(_store, passphrase, cancel);
+        var named = await RingChoice.OfAsync(_store, Ring, OwnRingsAsync, follows: !IgnoresNewer, cancel);
+        var choice = IgnoresNewer ? named : await named.FollowAsync(_store, passphrase, cancel);
         if (choice.IsGone)
             throw new BackupException(
                 $"{_store.Locate("")} has no backup of this ring. {RestoreNotes.AboutNewer(choice.Ring, choice.Newer)}"
             );
-        // Also before an error, like a time that only the newer ring reaches.
-        if (choice.Newer.Count > 0)
-            progress.Doing($"Warning: {RestoreNotes.AboutNewer(choice.Ring, choice.Newer).TrimEnd('.')}");
+        // A copy is the way to read the posts that a replaced ring took beside its successor.
+        if (Kind == RestoreKind.Copy && Ring is not null && choice.PassedOver.Contains(named.Ring))
+            return named;
+        // Also before an error, like a time that only the older ring reaches.
+        if (choice.Instead is not null)
+            progress.Doing($"Taking the ring {choice.Ring}, which has replaced {choice.Instead}. For the older one, use --ignore-newer");
         return choice;
 
         async Task<IEnumerable<string>> OwnRingsAsync() =>

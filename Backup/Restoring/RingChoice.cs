@@ -63,21 +63,22 @@ internal sealed record RingChoice(string Ring, IReadOnlyDictionary<string, strin
         var line = all.FindAll(one => GoesOnFor(one.Chain.Ring) == one.Chain.Ring) is [_, ..] going ? going : all;
         var last = line.MaxBy(one => one.End).Chain;
         string[] passed = [.. all.Except(line).Where(one => one.End > last.Fulls.LastOrDefault()?.Time).Select(one => one.Chain.Ring)];
-        if (last.Ring == Ring)
-            return this with { PassedOver = passed };
-        if (!await OpensAsync(last, cancel))
+        if (last.Ring != Ring && !await OpensAsync(last, cancel))
             throw new BackupException(
                 $"Nothing was restored: the ring {Ring} was restored before, and lacks all that was written on the newer board. "
                     + "This passphrase does not open the newest backup of that board. "
                     + $"Use the newer recovery sheet, which has --ring {last.Ring}. To get the older board anyway, add --ignore-newer."
             );
-        var beside = line.Where(one => one.Chain != last && one.End > last.Fulls[^1].Time);
+        // A ring that came from the last one has its own posts, however long ago it stopped.
+        var newer = (this with { Ring = last.Ring }).Newer;
+        var beside = line.Where(one => one.Chain != last && (newer.Contains(one.Chain.Ring) || one.End > last.Fulls.LastOrDefault()?.Time));
         if (beside.Select(one => one.Chain.Ring).FirstOrDefault() is { } other)
             throw new BackupException(
                 $"Nothing was restored: the rings {last.Ring} and {other} have the same origin, and both went on. "
-                    + $"Compare their posts with backup --list. Then use --ring {last.Ring}, or --ring {other} --ignore-newer."
+                    + "Each can have posts that the other lacks. Compare them with backup --list. "
+                    + $"Then use the recovery sheet with --ring {last.Ring} or that with --ring {other}, and add --ignore-newer."
             );
-        return new(last.Ring, Ancestors, Ring) { PassedOver = passed };
+        return new(last.Ring, Ancestors, last.Ring == Ring ? null : Ring) { PassedOver = passed };
     }
 
     /// <summary>Whether the passphrase opens the newest full backup. A ring without a continuous backup has no index.</summary>

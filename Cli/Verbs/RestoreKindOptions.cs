@@ -15,7 +15,7 @@ internal sealed class RestoreKindOptions
     };
     private readonly Option<bool> _copy = new("--copy")
     {
-        Description = "For a second board: take exactly the ring in --ring. It sends no webhooks, push messages or emails",
+        Description = "For a second board: it sends no webhooks, push messages or emails",
     };
     private readonly Option<bool> _yes = new("--yes")
     {

@@ -140,7 +140,10 @@ public sealed class TakeOverTests : IDisposable
         var second = await WriteAsync(Empty with { Settings = settings, CreatedAt = first.CreatedAt.AddDays(1) }, Cheap, isContinuous);
         var notes = (await RestoreAsync(first)).Report.Restore!;
         Assert.Equal((Id(second), Id(first)), (notes.Ring, notes.Instead));
-        Assert.Equal(Id(first), (await RestoreAsync(first, RestoreKind.Copy)).Report.Restore!.Ring);
+        Assert.Equal(Id(second), (await RestoreAsync(first, RestoreKind.Copy)).Report.Restore!.Ring);
+        Assert.Equal(Id(second), (await RestoreAsync(first, until: second.CreatedAt)).Report.Restore!.Ring);
+        await Assert.ThrowsAsync<BackupException>(() => RestoreAsync(first, until: first.CreatedAt));
+        Assert.Equal(Id(first), (await RestoreAsync(first, ignoresNewer: true, until: first.CreatedAt)).Report.Restore!.Ring);
 
         var newSheet = new Passphrase("another long passphrase") { WorkFactor = 10 };
         await WriteAsync(second with { CreatedAt = second.CreatedAt.AddDays(1) }, newSheet, isContinuous);
@@ -179,18 +182,34 @@ public sealed class TakeOverTests : IDisposable
     }
 
     [Fact]
-    public async Task A_takeover_passes_over_a_copy_that_ended_before_its_ring_and_refuses_if_both_went_on()
+    public async Task A_restore_refuses_if_a_ring_and_one_that_came_from_it_both_went_on_whichever_wrote_last()
     {
         var first = await BackUpAsync(null, Cheap);
-        var copy = await BackUpAsync(first, Cheap);
-        await WriteAsync(first with { CreatedAt = copy.CreatedAt.AddHours(1) }, Cheap);
-        Assert.Equal(Id(first), (await (await ChooseAsync(first)).FollowAsync(_store, Cheap, Cancel)).Ring);
+        var second = await BackUpAsync(first, Cheap);
+        await WriteAsync(first with { CreatedAt = second.CreatedAt.AddHours(1) }, Cheap);
+        File.Delete(_folder.At(BackupName.Of(first).Text)); // as pruning does
+        await AssertRefusedAsync();
 
-        await WriteAsync(copy with { CreatedAt = copy.CreatedAt.AddHours(2) }, Cheap);
-        var refusal = await Assert.ThrowsAsync<BackupException>(async () =>
-            await (await ChooseAsync(first)).FollowAsync(_store, Cheap, Cancel)
-        );
-        Assert.Contains("both went on", refusal.Message, StringComparison.Ordinal);
+        await WriteAsync(second with { CreatedAt = second.CreatedAt.AddHours(2) }, Cheap);
+        await AssertRefusedAsync();
+
+        async Task AssertRefusedAsync()
+        {
+            var refusal = await Assert.ThrowsAsync<BackupException>(() => RestoreAsync(first));
+            Assert.Matches($"both went on.*--ring {Id(second)}.*--ignore-newer", refusal.Message);
+            Assert.Equal(Id(first), (await RestoreAsync(first, ignoresNewer: true)).Report.Restore!.Ring);
+        }
+    }
+
+    [Fact]
+    public async Task A_copy_shows_a_replaced_ring_that_ran_beside_its_successor()
+    {
+        var first = await BackUpAsync(null, Cheap);
+        var second = await BackUpAsync(first, Cheap);
+        Assert.Null(await new Replacement(1, [Id(first)]).TryAnnounceAsync(_store, Cheap, second.RingId, Cancel));
+        await WriteAsync(first with { CreatedAt = second.CreatedAt.AddHours(1) }, Cheap);
+        Assert.Equal(Id(second), (await RestoreAsync(first)).Report.Restore!.Ring);
+        Assert.Equal(Id(first), (await RestoreAsync(first, RestoreKind.Copy)).Report.Restore!.Ring);
     }
 
     [Fact]
@@ -282,7 +301,8 @@ public sealed class TakeOverTests : IDisposable
     private async Task<(BackupReport Report, RingSettings Settings)> RestoreAsync(
         BackupHeader sheet,
         RestoreKind kind = RestoreKind.Plain,
-        bool ignoresNewer = false
+        bool ignoresNewer = false,
+        DateTimeOffset? until = null
     )
     {
         using var run = new RestoreRun(new(_folder.Path), Cheap, TemporaryServers.Local, SilentProgress.Instance)
@@ -290,6 +310,7 @@ public sealed class TakeOverTests : IDisposable
             Ring = Id(sheet),
             Kind = kind,
             IgnoresNewer = ignoresNewer,
+            Point = new(until),
         };
         var target = new NewRing();
         return (await run.RestoreAsync(target, dryRun: false, Cancel), target.Settings);
