@@ -242,7 +242,7 @@ public sealed partial class EventTests
     }
 
     [Fact]
-    public async Task With_HTTPS_the_address_to_copy_comes_before_a_link_that_apps_may_fetch_without_it()
+    public async Task With_HTTPS_the_address_is_in_no_link_that_apps_may_fetch_without_it()
     {
         await using var node = await BoardNode.StartAsync(ring.Server, "n3", settings => settings.Web.PublicUrl = "https://club.example");
         await node.ReadyAsync();
@@ -251,8 +251,8 @@ public sealed partial class EventTests
 
         var page = await ann.Browser.SendAsync("#create");
 
-        Assert.StartsWith("https://club.example/calendar.ics", page.QuerySelector("main .secret, main [href^=webcal]")!.TextContent);
-        Assert.All(page.QuerySelectorAll("[href^=webcal]"), link => Assert.NotNull(link.Closest("details:not([open])")));
+        Assert.StartsWith("https://club.example/calendar.ics", page.QuerySelector("main .secret")!.TextContent);
+        Assert.Empty(page.QuerySelectorAll("[href^=webcal]"));
     }
 
     [Fact]

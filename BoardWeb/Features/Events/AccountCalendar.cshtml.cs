@@ -21,7 +21,7 @@ public sealed class AccountCalendarModel(CalendarAddresses addresses, NodeSettin
     /// <summary>The scheme with which browsers pass an address on to a calendar app.</summary>
     public static string ForApps(string address) => "webcal" + address[address.IndexOf(':', StringComparison.Ordinal)..];
 
-    /// <summary>Some apps fetch <see cref="ForApps"/> without TLS, so such an address is better copied.</summary>
+    /// <summary>Some apps fetch <see cref="ForApps"/> without TLS, which would show the key. So such an address is only copied.</summary>
     public static bool IsEncrypted(string address) => address.StartsWith("https:", StringComparison.Ordinal);
 
     public async Task OnGetAsync(CancellationToken cancel)
