@@ -19,9 +19,6 @@ public sealed record TokenView(Guid Id, string Label, bool Unlimited, TokenScope
 /// <summary>Lists, confirms and revokes the tokens of an account. The latest row of a token is valid.</summary>
 public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, IEnumerable<IFurtherTokens> furtherTokens)
 {
-    /// <summary>The maximum number of listed tokens, latest first.</summary>
-    public const int MaxListed = 200;
-
     private string Columns =>
         $"""
             SELECT t.id, t.label, t.unlimited, g.scopes, {UnconfirmedTokens.Is(feed.Has(CoreTables.Poll))} AS unconfirmed
@@ -32,8 +29,8 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
     /// <summary>The error in a label, or null.</summary>
     public static string? LabelFault(string? label) => label is null or { Length: 0 or > 80 } ? T["LabelLength"] : null;
 
-    /// <summary>The latest tokens that are not revoked, latest first.</summary>
-    public Task<List<TokenView>> OfAsync(Guid account, CancellationToken cancel) => OfAsync(account, MaxListed, cancel);
+    /// <summary>All tokens that are not revoked, latest first.</summary>
+    public Task<List<TokenView>> OfAsync(Guid account, CancellationToken cancel) => OfAsync(account, int.MaxValue, cancel);
 
     /// <summary>At most this number of tokens that are not revoked, latest first.</summary>
     public Task<List<TokenView>> OfAsync(Guid account, int limit, CancellationToken cancel) =>
