@@ -120,6 +120,10 @@ public sealed class OwnTextTests(MariaDbStage shared) : IAsyncLifetime
 
         var saved = await UploadAsync(owner, PoFileTests.Polish, "pl");
         Assert.StartsWith("3 translations", TextOf(saved, "#left-out"), StringComparison.Ordinal);
+        // Neither the empty template nor a fuzzy entry takes a translation away.
+        await UploadAsync(owner, Encoding.UTF8.GetString(PoWriter.Write(null)), "pl");
+        Assert.Equal(HttpStatusCode.OK, owner.Status);
+        await UploadAsync(owner, "#, fuzzy\nmsgctxt \"SignIn\"\nmsgid \"Sign in\"\nmsgstr \"Wejdź\"\n", "pl");
         await _stage.StepAsync();
         guest.Language = "pl-PL, en;q=0.5";
         var page = await guest.GoAsync("/signin");

@@ -14,12 +14,13 @@ public sealed class PoUpload
     private readonly Dictionary<string, string> _bodies = [];
     private readonly List<string> _faults = [];
     private PluralRule _rule = PluralRule.English;
+    private bool _listsTexts;
 
     private PoUpload() { }
 
     public string Tag { get; private set; } = "";
 
-    /// <summary>The texts and the rule as they are stored, by key. They are empty if the file has no translation.</summary>
+    /// <summary>The texts and the rule as they are stored, by key. Entries without a translation are left out.</summary>
     public IReadOnlyDictionary<string, string> Bodies => _bodies;
 
     /// <summary>Messages for the user.</summary>
@@ -60,7 +61,7 @@ public sealed class PoUpload
             if (texts.Count == 0)
                 LeaveOut(entry);
         }
-        if (_bodies.Count == 0 && _faults.Count == 0)
+        if (!_listsTexts && _faults.Count == 0)
             _faults.Add(T["Po.NoTexts"]);
         var isCompiled = Language.Compiled.Any(language => language.Tag == Tag);
         _bodies[Wording.RuleName] = isCompiled && _rule.Agrees(PluralRule.English) ? "" : _rule.Header;
@@ -75,9 +76,10 @@ public sealed class PoUpload
         // A translation of an earlier English text can have other placeholders. That is not a fault of the file.
         if (result.Fault is not null && isOutdated)
             return;
+        _listsTexts = true;
         if (result is { Fault: { } fault, IsIncomplete: false })
             _faults.Add(T["Po.LineOfText", entry.LineOf(entry.Plural is null ? "msgstr" : $"msgstr[{result.Form}]"), text.Key, fault]);
-        else if (!_bodies.TryAdd(text.Key, result.Body) && _bodies[text.Key] != result.Body)
+        else if (result.Body.Length > 0 && !_bodies.TryAdd(text.Key, result.Body) && _bodies[text.Key] != result.Body)
             _faults.Add(T["Po.LineOfText", entry.LineOf("msgstr"), text.Key, T["Po.Twice"]]);
     }
 
