@@ -17,7 +17,10 @@ public sealed record RideNotice(NoticeKind Kind, string RideId, Guid Cause, Guid
         () => T["ChannelTab.rides"],
         () => T["NotifiedSeatLost"],
         (channel, ride) => $"/c/{channel:N}/rides/{Uri.EscapeDataString(ride)}"
-    );
+    )
+    {
+        CallsBack = true,
+    };
 
     public static readonly NoticeKind Cancelled = SeatLost with { Name = "ride-off", Text = () => T["NotifiedRideCancelled"] },
         Edited = SeatLost with { Name = "ride-edit", Text = () => T["NotifiedRideEdited"] },
