@@ -357,8 +357,8 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         await stage.AdminAsync($"DELETE words?word={word}");
         await stage.AdminAsync($"POST waiting/{post}/reject", "{}");
         await stage.AdminAsync($"PATCH channels/{_own}", "{'audience':'everybody'}");
-        await _ann.Api.ExpectAsync(403, $"POST waiting/{post}/approve", "{}");
-        await stage.AdminAsync($"POST waiting/{post}/approve", "{}");
+        await _ann.Api.ExpectAsync(403, $"POST waiting/{post}/approve?allowMoreReaders=true", "{}");
+        await stage.AdminAsync($"POST waiting/{post}/approve?allowMoreReaders=true", "{}");
     }
 
     [Fact]

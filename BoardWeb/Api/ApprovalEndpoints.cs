@@ -1,7 +1,9 @@
+using System.ComponentModel;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -67,8 +69,19 @@ internal static class ApprovalEndpoints
         return Listed(held.Select(w => HeldPostItem.Of(w with { Post = titled(w.Post) }, call.Names)));
     }
 
-    private static async Task<IResult> ApproveAsync(Guid id, ReasonBody body, bool? overrule, ApiCall call, PostReview queue) =>
-        call.Decided(await queue.DecideAsync(id, approve: true, call.User, body.Reason, call.Cancel, overrule == true));
+    private static async Task<IResult> ApproveAsync(
+        Guid id,
+        ReasonBody body,
+        bool? overrule,
+        [Description("Needed if the post has been rejected, and its topic has got more readers since")] bool? allowMoreReaders,
+        ApiCall call,
+        PostReview queue
+    ) =>
+        call.Decided(
+            await Outcome.OfAsync(allowMoreReaders == true, () =>
+                queue.DecideAsync(id, approve: true, call.User, body.Reason, call.Cancel, overrule == true)
+            )
+        );
 
     private static async Task<IResult> RejectAsync(Guid id, ReasonBody body, ApiCall call, PostReview queue) =>
         call.Decided(await queue.DecideAsync(id, approve: false, call.User, body.Reason, call.Cancel));

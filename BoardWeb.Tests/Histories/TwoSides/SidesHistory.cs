@@ -116,7 +116,7 @@ internal sealed class SidesHistory(Sides sides, int seed)
                 break;
             case < 12 when review is not (null or "disputed") && _random.Next(2) == 0:
                 var approves = review == "rejected" || _random.Next(2) == 0;
-                var verdict = approves ? "approve?overrule=true" : "reject";
+                var verdict = approves ? "approve?overrule=true&allowMoreReaders=true" : "reject";
                 if (await TryAsync(side, $"POST waiting/{id}/{verdict}", new { reason = "checked" }) is not null)
                     post.IsHeld = !approves;
                 break;

@@ -89,17 +89,21 @@ public sealed class MoreReaders(
             : null;
     }
 
-    /// <summary>For an approval without the right to add readers. After a rejection it is like a restoration.</summary>
+    /// <summary>For an approval. After a rejection it is a restoration.</summary>
     /// <param name="subject">The topic, or one of its posts.</param>
-    public async Task<Refusal?> WhyNotApproveAsync(Guid subject, Guid topic, CancellationToken cancel)
+    public async Task<Refusal?> OfApprovalAsync(Viewer actor, Guid subject, Guid topic, CancellationToken cancel)
     {
         if (await decisions.HistoryAsync(subject, DecisionProperty.Review, cancel) is not [.., { Value: Approval.Rejected } rejection])
             return null;
-        var history = await access.HistoryAsync(topic, cancel);
         // A rejected post cannot be edited, but a rejected topic can get a new title.
-        var isPublished =
-            subject == topic ? history.WasPublishedAfter(rejection.Id) : history.When(rejection.Id).Any(history.Now.IsPublishedSince);
-        return isPublished ? NoRight : null;
+        var whole = subject == topic ? await topics.FindAsync(topic, Viewer.Staff, cancel) : null;
+        if (!actor.May(Right.AddReaders))
+        {
+            var history = await access.HistoryAsync(topic, cancel);
+            if (subject == topic ? history.WasPublishedAfter(rejection.Id) : history.When(rejection.Id).Any(history.Now.IsPublishedSince))
+                return NoRight;
+        }
+        return await OfReturningAsync(topic, [rejection.Id], cancel, whole);
     }
 
     /// <summary>For anything that an undoing by the staff brings back into a topic or a channel: a text, a tag, a ride.</summary>

@@ -88,8 +88,8 @@ public sealed class RowReaders(
             var shows = Shows(values) && !values.ContainsKey(DecisionProperty.MergedInto);
             if (shows || values.ContainsKey(DecisionProperty.Channel) || values.ContainsKey(DecisionProperty.TopicAudience))
                 yield return await OfTopicOrFileAsync(actor, subject, values);
-            if (values.GetValueOrDefault(DecisionProperty.Review) is Approval.Approved && !actor.May(Right.AddReaders))
-                yield return await readers.WhyNotApproveAsync(subject, (await PlacesAsync([subject]))[subject], default);
+            if (values.GetValueOrDefault(DecisionProperty.Review) is Approval.Approved)
+                yield return await readers.OfApprovalAsync(actor, subject, (await PlacesAsync([subject]))[subject], default);
             if (values.Keys.Any(IsAboutReaders))
                 yield return await OfChannelAsync(subject, values);
             if (groups.Known.Find(subject) is { } group)
