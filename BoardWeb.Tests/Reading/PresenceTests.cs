@@ -1,9 +1,11 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Reading.Presence;
+using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node;
@@ -35,6 +37,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
             await UntilAsync(anns, line => line.Contains(bob.Name, StringComparison.Ordinal));
             // A page that is loaded now has the names even without JavaScript.
             using var reader = new PlainBrowser(mariaDb.A.Url);
+            reader.SetCookie("connect", ann.Session);
             await Wait.UntilAsync(
                 async () =>
                     (await reader.GoAsync($"/t/{topic}")).QuerySelector("#here")!.TextContent.Contains(bob.Name, StringComparison.Ordinal),
@@ -50,14 +53,46 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         var topic = await mariaDb.TopicAsync();
         var (ann, name) = (await PersonAsync(mariaDb.A, "Ann"), $"Renamed {PageTests.Unique()}");
         using var hers = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live", session: ann.Session);
-        using var guest = await Listener.OpenAsync(mariaDb.B, $"/t/{topic}/live");
+        using var bobs = await Listener.OpenAsync(mariaDb.B, $"/t/{topic}/live", session: (await PersonAsync(mariaDb.B, "Bob")).Session);
         using var admin = mariaDb.Admin(mariaDb.A);
         (await admin.PatchAsJsonAsync($"/api/v1/accounts/{ann.Id}", new { name })).EnsureSuccessStatusCode();
-        await UntilAsync(guest, line => line.Contains(name, StringComparison.Ordinal));
+        await UntilAsync(bobs, line => line.Contains(name, StringComparison.Ordinal));
         (await admin.PostAsJsonAsync($"/api/v1/accounts/{ann.Id}/close", new { name, posts = "anonymous" })).EnsureSuccessStatusCode();
-        await UntilAsync(guest, line =>
+        await UntilAsync(bobs, line =>
             !line.Contains(name, StringComparison.Ordinal) && !line.Contains(ann.Name, StringComparison.Ordinal)
         );
+    }
+
+    [Fact]
+    public async Task Guests_get_the_number_of_members_who_are_here_but_no_name()
+    {
+        var topic = await mariaDb.TopicAsync();
+        var ann = await PersonAsync(mariaDb.A, "Ann");
+        using var hers = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live", session: ann.Session);
+        await UntilAsync(hers, line => line.Contains(ann.Name, StringComparison.Ordinal));
+
+        using var stream = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live");
+        await UntilAsync(stream, line =>
+            line.Contains("1 guest", StringComparison.Ordinal) && IsEqual("Here now (2): 1 member; 1 guest", line)
+        );
+        using var guest = new PlainBrowser(mariaDb.A.Url);
+        Assert.Equal("Here now (2): 1 member; 1 guest", (await guest.GoAsync($"/t/{topic}")).QuerySelector("#here")!.TextContent);
+        var side = (await guest.GoAsync("/")).QuerySelector("#board-here")!;
+        Assert.Matches(@"\d members?", side.TextContent);
+        Assert.Null(side.QuerySelector("a"));
+        using var list = await Listener.OpenAsync(mariaDb.A, "/live");
+        await UntilAsync(list, html => IsEqual(false, html.Contains("/u/", StringComparison.Ordinal)));
+        using var banned = await TestAccount.NewAsync(mariaDb, mariaDb.A);
+        await Reader.AdminAsync(mariaDb, $"PUT accounts/{banned.Id}/ban", new { until = DateTimeOffset.UtcNow.AddDays(1) });
+        await mariaDb.StepAsync();
+        var now = await banned.Api.GetFromJsonAsync<JsonElement>($"/api/v1/topics/{topic}/here");
+        Assert.Equal((0, 1), (now.GetProperty("people").GetArrayLength(), now.GetProperty("more").GetInt32()));
+
+        static bool IsEqual<TValue>(TValue expected, TValue actual)
+        {
+            Assert.Equal(expected, actual);
+            return true;
+        }
     }
 
     [Fact]
@@ -128,11 +163,12 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var bobs = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live", session: bob.Session);
         await UntilAsync(anns, line => line.Contains(bob.Name, StringComparison.Ordinal));
         var watch = mariaDb.A.Service<PresenceWatch>();
+        var member = (await mariaDb.A.Service<AccountReader>().FindAsync(ann.Id, TestContext.Current.CancellationToken))!;
         foreach (var shown in new[] { false, true })
         {
             await mariaDb.A.Service<PresenceVisibility>().ChooseAsync(bob.Id, shown, TestContext.Current.CancellationToken);
             await mariaDb.A.Service<JobRunner>().RunAsync("presence", default); // without a step of the feed
-            Assert.Equal(shown, watch.Known(topic).People.Any(p => p.Id == bob.Id));
+            Assert.Equal(shown, watch.Known(topic, Identity.Of(member, "test", DateTimeOffset.UtcNow)).People.Any(p => p.Id == bob.Id));
             await UntilAsync(anns, line => line.Contains(bob.Name, StringComparison.Ordinal) == shown);
         }
     }

@@ -8,7 +8,7 @@ using static Connect.BoardWeb.Api.ApiResponses;
 
 namespace Connect.BoardWeb.Api;
 
-/// <param name="People">At most 12 people, sorted by name.</param>
+/// <param name="People">At most 12 people, sorted by name. Empty unless the caller is a member.</param>
 /// <param name="More">The number of other people.</param>
 /// <param name="Guests">The number of open pages of guests.</param>
 public sealed record TopicReadersItem(Guid Topic, IReadOnlyList<PresentPerson> People, int More, int Guests);
@@ -46,7 +46,7 @@ internal static class PresenceEndpoints
             return NoTopic();
         if (!readers.IsOn)
             return Problem(404, "This board does not show who has a topic open.");
-        var now = await readers.NowAsync(topic.Id, call.Cancel);
+        var now = await readers.NowAsync(topic.Id, call.User, call.Cancel);
         return Results.Ok(new TopicReadersItem(topic.Id, now.People, now.More, now.Guests));
     }
 

@@ -50,7 +50,7 @@ public sealed class GuestPageVersions(
             ),
             (incoming, incoming is not null || (isTopic && links.AreIn(topic)) ? VersionOfLinked() : default),
             context.RequestServices.GetRequiredService<BoardSettings>(),
-            readers.IsOn ? readers.Known(isTopic ? topic : PresenceWatch.Board) : null,
+            readers.IsOn ? readers.Known(isTopic ? topic : PresenceWatch.Board, context.User) : null,
             gate.WhyOnlyRead
         );
     }

@@ -137,6 +137,21 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task Guests_do_not_get_the_cursors_of_people()
+    {
+        using var board = await WhiteboardAsync(ring);
+        await using var events = board.Listen();
+        await events.MoveNextAsync();
+        var drawing = await ring.B.Service<OpenDrawings>().OpenAsync(board.Topic, new(DrawingFormat.Whiteboard), default);
+
+        drawing.Send(DrawingEvent.OfCursors("Ann"));
+        await CreatedAsync(board.EditAsync(board.Member, Line()));
+
+        Assert.True(await events.MoveNextAsync());
+        Assert.Equal("changes", events.Current.EventType);
+    }
+
+    [Fact]
     public async Task A_stream_has_no_gaps_and_ends_when_its_topic_is_hidden()
     {
         using var board = await WhiteboardAsync(ring);

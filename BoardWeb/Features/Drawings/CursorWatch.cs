@@ -65,8 +65,7 @@ public sealed class CursorWatch(OpenDrawings drawings, IRingDaemonClient daemon,
     private static DrawingEvent EventOf(Cursor[] cursors)
     {
         var strokes = cursors.Where(c => c.Stroke is not null).Take(MaxStrokes).ToDictionary(c => c.Account, c => StrokeOf(c.Stroke));
-        return DrawingEvent.Of(
-            "cursors",
+        return DrawingEvent.OfCursors(
             cursors.Select(c => new
             {
                 c.Account,

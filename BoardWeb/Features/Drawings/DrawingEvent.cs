@@ -16,6 +16,9 @@ public sealed class DrawingEvent
     /// <summary>The stream ends after it.</summary>
     public bool IsLast { get; private init; }
 
+    /// <summary>It says who has the topic open.</summary>
+    public bool NamesReaders { get; private init; }
+
     /// <summary>As in <see cref="DrawingChanges"/>.</summary>
     public Guid Oldest { get; private set; } = Guid.AllBitsSet;
 
@@ -31,6 +34,9 @@ public sealed class DrawingEvent
     public static DrawingEvent Replaced() => new("reload", "replaced") { IsLast = true };
 
     public static DrawingEvent Of(string name, object data) => new(name, JsonSerializer.Serialize(data, JsonSerializerOptions.Web));
+
+    public static DrawingEvent OfCursors(object cursors) =>
+        new("cursors", JsonSerializer.Serialize(cursors, JsonSerializerOptions.Web)) { NamesReaders = true };
 
     /// <summary><c>changes</c>, or <c>behind</c> if they are too large.</summary>
     public static DrawingEvent Of(DrawingChanges changes)

@@ -1,10 +1,10 @@
-using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Live;
+using Connect.BoardWeb.Reading.Presence;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
@@ -52,20 +52,23 @@ public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions se
             using var hurry = pace.Hurry();
             await using var connection = await EventConnection.OpenAsync(context);
             await connection.WriteAsync("retry: 1000\n\n"u8.ToArray(), end.Token);
-            var checkedAt = time.GetTimestamp();
+            var (user, checkedAt) = (context.User, time.GetTimestamp());
             for (DrawingEvent[] events = [missed]; ; events = drawing.Take(page))
             {
                 foreach (var next in events)
                 {
                     if (time.GetElapsedTime(checkedAt) > CheckEvery)
                     {
-                        if (!await MaySeeAsync(context.User, drawing.Topic, end.Token))
+                        user = await sessions.RefreshAsync(context.User, end.Token);
+                        if (!(await directory.DecidedAsync(end.Token)).IsSeenBy(user, drawing.Topic))
                         {
                             await WriteAsync(connection, DrawingEvent.Hidden(), end);
                             return;
                         }
                         checkedAt = time.GetTimestamp();
                     }
+                    if (next.NamesReaders && !PresenceLine.ShowsNamesTo(user))
+                        continue;
                     // Pages share the events. So a reader who gets less of the history must ask for changes that concern it.
                     var isHidden = next.Oldest < opened && next.Oldest < drawing.Read(d => d.HistoryStart(past));
                     await WriteAsync(connection, isHidden ? next.Behind! : next, end);
@@ -95,7 +98,4 @@ public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions se
         if (waits)
             end.CancelAfter(Timeout.InfiniteTimeSpan);
     }
-
-    private async Task<bool> MaySeeAsync(ClaimsPrincipal user, Guid topic, CancellationToken cancel) =>
-        (await directory.DecidedAsync(cancel)).IsSeenBy(Viewer.Of(await sessions.RefreshAsync(user, cancel)), topic);
 }

@@ -92,7 +92,7 @@ public sealed class TopicPageReader(
                 : new([.. page.Posts.Where(p => !p.IsHeld).Select(p => p.Id)]),
             some,
             seen,
-            readers.IsOn ? PresenceText.Of(readers.Known(topic.Id)) : null,
+            readers.IsOn ? PresenceText.Of(readers.Known(topic.Id, user)) : null,
             readsOnly is null && me is not null ? await commitments.LevelAsync(me.Value, topic.Id, state.Level, cancel) : null,
             readsOnly ?? TopicRules.ClosedReason(topic, channel, user),
             await FindAnsweredAsync(topic, answered, user, cancel),

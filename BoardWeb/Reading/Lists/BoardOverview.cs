@@ -18,6 +18,6 @@ public sealed class BoardOverviewReader(ChannelReader channels, Unread unread, P
         new(
             await channels.AllAsync(user, cancel),
             await unread.SummaryAsync(user, cancel),
-            readers.IsOn ? readers.Known(PresenceWatch.Board) : null
+            readers.IsOn ? readers.Known(PresenceWatch.Board, user) : null
         );
 }

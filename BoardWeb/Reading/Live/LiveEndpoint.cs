@@ -166,7 +166,7 @@ public static class LiveEndpoint
             while (await header.NextAsync(reader, end.Token) is { } number)
                 yield return number;
             // Without an id, because these events need not be repeated after a reconnect.
-            if (presence.Take() is { } line)
+            if (presence.Take(reader) is { } line)
             {
                 events.PostponePing();
                 yield return new(line.Text, "here");

@@ -108,7 +108,7 @@ public static class LiveListEndpoint
             var viewer = subscription.Viewer = user;
             while (await header.NextAsync(user, end.Token) is { } number)
                 yield return number;
-            if (presence.Take() is { } line)
+            if (presence.Take(user) is { } line)
             {
                 events.PostponePing();
                 yield return new(await html.RenderAsync(line.Here), "here");

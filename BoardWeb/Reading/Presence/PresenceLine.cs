@@ -1,3 +1,5 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Languages;
 using Connect.Node.Presence;
 
@@ -7,6 +9,7 @@ namespace Connect.BoardWeb.Reading.Presence;
 public sealed class PresenceLine(TopicPresence here)
 {
     private Translation? _last;
+    private PresenceLine? _withoutNames;
 
     public TopicPresence Here => here;
 
@@ -20,6 +23,15 @@ public sealed class PresenceLine(TopicPresence here)
             return last.Text;
         }
     }
+
+    /// <summary>Only members learn who is here. Anybody else could record what a person reads.</summary>
+    public static bool ShowsNamesTo(ClaimsPrincipal reader) => Identity.IsMember(reader);
+
+    /// <summary>This line, or one that only counts the people.</summary>
+    public PresenceLine For(ClaimsPrincipal reader) =>
+        here.People.Count == 0 || ShowsNamesTo(reader)
+            ? this
+            : _withoutNames ??= new(here with { People = [], More = here.People.Count + here.More });
 
     private sealed record Translation(string Edition, string Text);
 }

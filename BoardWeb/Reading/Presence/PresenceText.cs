@@ -20,6 +20,8 @@ internal static class PresenceText
                 string.Join(", ", here.People.Select(p => $"{Begin}{p.Name}{End}"))
                     + (here.More > 0 ? " " + T.Count("HereMore", here.More) : "")
             );
+        else if (here.More > 0)
+            parts.Add(T.Count("HereMembers", here.More));
         if (here.Guests > 0)
             parts.Add(T.Count("HereGuests", here.Guests));
         return T["HereNow", here.Count, string.Join("; ", parts)];

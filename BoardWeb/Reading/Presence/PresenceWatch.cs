@@ -61,10 +61,14 @@ public sealed class PresenceWatch(
     }
 
     /// <summary>The last known readers of a topic. Readers on other nodes are included only if the topic is open on this node.</summary>
-    public TopicPresence Known(Guid topic) => _places.GetValueOrDefault(topic)?.Line.Here ?? TopicPresence.Empty(topic);
+    public TopicPresence Known(Guid topic, ClaimsPrincipal reader) =>
+        _places.GetValueOrDefault(topic)?.Line.For(reader).Here ?? TopicPresence.Empty(topic);
 
     /// <summary>The current readers of a topic on all nodes.</summary>
-    public async Task<TopicPresence> NowAsync(Guid topic, CancellationToken cancel)
+    public async Task<TopicPresence> NowAsync(Guid topic, ClaimsPrincipal reader, CancellationToken cancel) =>
+        new PresenceLine(await AskAsync(topic, cancel)).For(reader).Here;
+
+    private async Task<TopicPresence> AskAsync(Guid topic, CancellationToken cancel)
     {
         var sent = _sent;
         try
@@ -240,7 +244,7 @@ public sealed class PresenceWatch(
         internal bool IsClosed { get; private set; }
 
         /// <summary>The latest list of readers; null if it has not changed since the last call.</summary>
-        public PresenceLine? Take() => HasNews ? _taken = _line : null;
+        public PresenceLine? Take(ClaimsPrincipal reader) => HasNews ? (_taken = _line)?.For(reader) : null;
 
         public void Dispose()
         {
