@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Features.Drawings;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.Drawings.TestDrawing;
@@ -35,7 +37,7 @@ public sealed class DrawingHistoryTests(MariaDbStage ring)
         Assert.Equal(HttpStatusCode.Created, (await board.EditAsync(board.Member, new DrawingEdit(EditOp.Remove, gone.Key))).StatusCode);
         Assert.Equal(HttpStatusCode.Forbidden, (await board.EditAsync(board.Member, new DrawingEdit(EditOp.Show, gone.Key))).StatusCode);
         await DrawAsync(board, new(EditOp.Change, kept.Key) { Label = "delta" }, new(EditOp.Change, kept.Key) { Label = "echo" });
-        Assert.Equal("delta echo", WordsIn(await guest.GetStringAsync($"/t/{board.Topic}/drawing/changes")));
+        Assert.Equal("delta echo", await WordsOfMemberAsync(board));
     }
 
     [Fact]
@@ -46,8 +48,57 @@ public sealed class DrawingHistoryTests(MariaDbStage ring)
         await DrawAsync(board, line, new(EditOp.Change, line.Key) { Label = "bravo" });
         await ChooseAsync(board, "moderators");
         await ChooseAsync(board, "everybody");
+        Assert.Equal("alpha bravo", await WordsOfMemberAsync(board));
+    }
+
+    [Fact]
+    public async Task Those_who_cannot_draw_get_only_the_present_words_from_any_position()
+    {
+        using var board = await WhiteboardAsync(ring);
+        await DrawAsync(board, Line());
+        var early = $"?after={(await board.GetAsync(board.Admin, "/changes"))["position"]}";
+        var (kept, gone) = (Line() with { Label = "alpha" }, Line() with { Label = "charlie" });
+        await DrawAsync(board, kept, gone, new(EditOp.Change, kept.Key) { Label = "bravo" }, new(EditOp.Remove, gone.Key));
+        await board.HashAsync(edits: 5);
+
         using var guest = ring.A.Client();
-        Assert.Equal("alpha bravo", WordsIn(await guest.GetStringAsync($"/t/{board.Topic}/drawing/changes")));
+        foreach (var after in new[] { "", early })
+            Assert.Equal("bravo", WordsIn(await guest.GetStringAsync($"/t/{board.Topic}/drawing/changes{after}")));
+        Assert.Equal("alpha bravo charlie", await WordsOfMemberAsync(board));
+        (await board.Admin.PatchAsJsonAsync($"/api/v1/topics/{board.Topic}", new { locked = true })).EnsureSuccessStatusCode();
+        Assert.Equal("bravo", await WordsOfMemberAsync(board));
+    }
+
+    [Fact]
+    public async Task A_stream_of_a_guest_has_no_earlier_words_but_all_edits_that_follow()
+    {
+        using var board = await WhiteboardAsync(ring);
+        var line = Line() with { Label = "alpha" };
+        await DrawAsync(board, line, new(EditOp.Change, line.Key) { Label = "bravo" });
+        await board.HashAsync(edits: 2);
+
+        await using var events = board.Listen();
+        await events.MoveNextAsync();
+        Assert.Equal("behind", events.Current.EventType);
+        await DrawAsync(board, new(EditOp.Change, line.Key) { Label = "delta" }, new(EditOp.Change, line.Key) { Label = "echo" });
+        await events.MoveNextAsync();
+        Assert.Equal("delta echo", WordsIn(events.Current.Data));
+    }
+
+    [Theory]
+    [InlineData(EditOp.Clear)]
+    [InlineData(EditOp.Restore)]
+    public async Task Only_moderators_get_what_a_moderator_has_taken_out(string op)
+    {
+        using var board = await WhiteboardAsync(ring);
+        var before = DateTimeOffset.UtcNow.AddHours(-1);
+        await DrawAsync(board, Line() with { Label = "alpha" });
+        await DrawAsync(board, new DrawingEdit(op, At: op == EditOp.Restore ? before : null));
+        var line = Line() with { Label = "bravo" };
+        await DrawAsync(board, line, new(EditOp.Remove, line.Key));
+
+        Assert.Equal("bravo", await WordsOfMemberAsync(board));
+        Assert.Equal("alpha bravo", WordsIn(await board.Admin.GetStringAsync($"{board.Api}/changes")));
     }
 
     [Fact]
@@ -71,10 +122,13 @@ public sealed class DrawingHistoryTests(MariaDbStage ring)
         Assert.Equal((0x50, true), ((await ofStaff.Content.ReadAsByteArrayAsync())[0], ofStaff.Headers.CacheControl!.Private));
     }
 
-    [Fact]
-    public void A_client_without_the_history_always_has_the_present_whiteboard()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_client_without_the_history_always_has_the_present_whiteboard(bool onlyWatches)
     {
         var began = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        var alwaysOpen = new PastAccess([(Guid.Empty, true)], null, ring.A.Service<RowDates>());
         for (var seed = 0; seed < 300; seed++)
         {
             var (random, board, client) = (
@@ -94,6 +148,10 @@ public sealed class DrawingHistoryTests(MariaDbStage ring)
                 );
                 if (second < 19)
                     continue;
+                if (onlyWatches && random.Next(3) == 0)
+                    continue;
+                if (onlyWatches)
+                    start = board.HistoryStart(new(alwaysOpen, Draws: false));
                 foreach (var saved in board.Since(position, start: start).Edits)
                     client[saved.Id] = saved;
                 position = board.Position;
@@ -135,6 +193,12 @@ public sealed class DrawingHistoryTests(MariaDbStage ring)
     }
 
     private static string WordsIn(string text) => string.Join(' ', "alpha bravo charlie delta echo".Split(' ').Where(text.Contains));
+
+    private static async Task<string> WordsOfMemberAsync(TestDrawing board)
+    {
+        await board.Stage.StepAsync();
+        return WordsIn(await board.Member.GetStringAsync($"{board.Api}/changes"));
+    }
 
     private static async Task DrawAsync(TestDrawing board, params DrawingEdit[] edits) =>
         (await board.EditAsync(board.Admin, edits)).EnsureSuccessStatusCode();

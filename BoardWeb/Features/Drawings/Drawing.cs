@@ -1,4 +1,3 @@
-using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Features.Drawings;
@@ -66,7 +65,7 @@ public abstract class Drawing(DrawingFormat format)
             return numbers[before - 1];
         numbers.Insert(before, Count);
         _ids.Add(id);
-        Highest = id > Highest ? id : Highest;
+        Highest = Later(Highest, id);
         Apply(Count - 1, author, edit);
         return null;
     }
@@ -97,11 +96,15 @@ public abstract class Drawing(DrawingFormat format)
     }
 
     /// <summary>The id from which on a reader gets the history. Of earlier edits they get only what the drawing shows now, because some
-    /// were made while the topic was closed to them.</summary>
-    /// <param name="past">Null for moderators, who get all of it.</param>
-    public Guid HistoryStart(PastAccess? past) =>
-        past?.OpenSince((from, to) => _origins.Values.Any(numbers => CountUpTo(numbers, to) > CountUpTo(numbers, from)), Highest)
-        ?? Guid.Empty;
+    /// were made while the topic was closed to them, or were taken out.</summary>
+    /// <param name="access">Null for moderators, who get all of it.</param>
+    public Guid HistoryStart(HistoryAccess? access)
+    {
+        if (access is not { } reader)
+            return Guid.Empty;
+        var opened = reader.Past.OpenSince((from, to) => _origins.Values.Any(of => CountUpTo(of, to) > CountUpTo(of, from)), Highest);
+        return Later(opened, LastTakenOut(reader.Draws));
+    }
 
     /// <summary>SHA-256 of the result, hexadecimal. Nodes with the same edits have the same one.</summary>
     public abstract string Hash();
@@ -109,6 +112,11 @@ public abstract class Drawing(DrawingFormat format)
     /// <summary>The lowest id after this time, in whole milliseconds.</summary>
     protected static Guid After(DateTimeOffset time) =>
         Uuid7.LowestAt((time < Uuid7.LatestTime ? time : Uuid7.LatestTime).AddMilliseconds(1));
+
+    protected static Guid Later(Guid one, Guid other) => one > other ? one : other;
+
+    /// <summary>The latest edit that took something out which this reader must not find; the empty id if there is none.</summary>
+    protected virtual Guid LastTakenOut(bool draws) => Guid.Empty;
 
     protected Guid IdOf(int number) => _ids[number];
 

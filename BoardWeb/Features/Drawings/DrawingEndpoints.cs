@@ -127,8 +127,8 @@ internal static class DrawingEndpoints
             return NoPosition();
         if (await drawings.FindAsync(id, call.User, call.Cancel) is not { } drawing)
             return NoDrawing();
-        var past = await drawings.PastAsync(drawing, call.User, call.Cancel);
-        return Results.Ok(drawing.Read(d => d.Since(from, drawing.Position, d.HistoryStart(past))));
+        var history = await drawings.HistoryAccessAsync(drawing, call.User, call.Cancel);
+        return Results.Ok(drawing.Read(d => d.Since(from, drawing.Position, d.HistoryStart(history))));
     }
 
     private static async Task<IResult> PictureAsync(Guid id, HttpContext context, VisibleDrawings drawings, DrawingPictures pictures)
@@ -224,7 +224,8 @@ internal static class DrawingEndpoints
         if (await drawings.FindAsync(id, context.User, context.RequestAborted) is not { } drawing)
             return NoDrawing();
         cursors.Wake();
-        await live.SendAsync(context, drawing, from, await drawings.PastAsync(drawing, context.User, context.RequestAborted), turn);
+        var history = await drawings.HistoryAccessAsync(drawing, context.User, context.RequestAborted);
+        await live.SendAsync(context, drawing, from, history, turn);
         return Results.Empty;
     }
 

@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Writes;
-using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
@@ -18,11 +17,9 @@ public sealed class DrawingWriter(
     OpenDrawings drawings,
     VisibleDrawings visible,
     TopicReader topics,
-    ChannelReader channels,
     FileReader files,
     VisibleFiles visibleFiles,
     ReviewPolicy review,
-    NewMembers members,
     TextQuota quota
 )
 {
@@ -38,9 +35,7 @@ public sealed class DrawingWriter(
     {
         if (await topics.FindToWriteAsync(id, user, cancel) is not { } topic || DrawingFormat.Of(topic) is not { } format)
             return (null, Refusal.NotFound(T["Drawing.NotFound"]));
-        var closed = user.WhyBarred(Right.Draw)
-            ?? TopicRules.ClosedReason(topic, await channels.FindToWriteAsync(topic.Channel, user, cancel), user)
-            ?? (await members.IsHeldAsync(user, cancel) ? T["Drawing.NewMember"] : null);
+        var closed = await visible.WhyClosedAsync(topic, user, cancel);
         return closed is null
             ? (await drawings.OpenAsync(topic.Id, format, cancel, toWrite: true), null)
             : (null, Refusal.Forbidden(closed));

@@ -1,7 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Reading.Presence;
@@ -24,16 +23,16 @@ public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions se
     private int _pages;
 
     /// <summary>Runs until the page is closed.</summary>
-    /// <param name="past">As in <see cref="Drawing.HistoryStart"/>.</param>
+    /// <param name="access">As in <see cref="Drawing.HistoryStart"/>.</param>
     /// <param name="turn">Disposed when the missed changes are known.</param>
     /// <exception cref="NodeBusyException">This node has too many such streams.</exception>
-    public async Task SendAsync(HttpContext context, OpenDrawing drawing, DrawingPosition from, PastAccess? past, IDisposable turn)
+    public async Task SendAsync(HttpContext context, OpenDrawing drawing, DrawingPosition from, HistoryAccess? access, IDisposable turn)
     {
         try
         {
             if (Interlocked.Increment(ref _pages) > ArrivalWatch.MaxSubscribers)
                 throw new NodeBusyException(T["Drawing.TooMany"]);
-            await SendEventsAsync(context, drawing, from, past, turn);
+            await SendEventsAsync(context, drawing, from, access, turn);
         }
         finally
         {
@@ -41,10 +40,18 @@ public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions se
         }
     }
 
-    private async Task SendEventsAsync(HttpContext context, OpenDrawing drawing, DrawingPosition from, PastAccess? past, IDisposable turn)
+    private async Task SendEventsAsync(
+        HttpContext context,
+        OpenDrawing drawing,
+        DrawingPosition from,
+        HistoryAccess? access,
+        IDisposable turn
+    )
     {
-        var opened = past?.OpenSince((_, _) => true) ?? Guid.Empty;
+        var opened = access?.Past.OpenSince((_, _) => true) ?? Guid.Empty;
         var (missed, page) = drawing.Subscribe(from);
+        // What is taken out from now on was on the page anyway.
+        var start = drawing.Read(d => d.HistoryStart(access));
         using var end = streams.Until(context.RequestAborted);
         try
         {
@@ -70,7 +77,7 @@ public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions se
                     if (next.NamesReaders && !PresenceLine.ShowsNamesTo(user))
                         continue;
                     // Pages share the events. So a reader who gets less of the history must ask for changes that concern it.
-                    var isHidden = next.Oldest < opened && next.Oldest < drawing.Read(d => d.HistoryStart(past));
+                    var isHidden = next.Oldest < start || (next.Oldest < opened && next.Oldest < drawing.Read(d => d.HistoryStart(access)));
                     await WriteAsync(connection, isHidden ? next.Behind! : next, end);
                     if (next.IsLast)
                         return;

@@ -2,7 +2,9 @@ using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Tables;
 
@@ -12,6 +14,8 @@ namespace Connect.BoardWeb.Features.Drawings;
 public sealed class VisibleDrawings(
     TopicReader topics,
     TopicDirectory directory,
+    ChannelReader channels,
+    NewMembers members,
     ReadAccess access,
     OpenDrawings drawings,
     Versions versions
@@ -32,17 +36,31 @@ public sealed class VisibleDrawings(
             ? await drawings.OpenAsync(topic.Id, format, cancel)
             : null;
 
+    /// <summary>Why somebody who is signed in cannot draw in a topic; null if they can.</summary>
+    public async Task<string?> WhyClosedAsync(TopicView topic, ClaimsPrincipal user, CancellationToken cancel) =>
+        user.WhyBarred(Right.Draw)
+        ?? TopicRules.ClosedReason(topic, await channels.FindToWriteAsync(topic.Channel, user, cancel), user)
+        ?? (await members.IsHeldAsync(user, cancel) ? T["Drawing.NewMember"] : null);
+
     /// <summary>What <see cref="Drawing.HistoryStart"/> needs to know about a reader.</summary>
-    public async Task<PastAccess?> PastAsync(OpenDrawing drawing, Viewer viewer, CancellationToken cancel) =>
-        viewer.May(Right.ReadPast)
-            ? null
-            : await _pasts.GetAsync((drawing.Topic, viewer), () => access.PastAsync(drawing.Topic, viewer, CancellationToken.None), cancel);
+    public async Task<HistoryAccess?> HistoryAccessAsync(OpenDrawing drawing, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var (id, viewer) = (drawing.Topic, Viewer.Of(user));
+        if (viewer.May(Right.ReadPast))
+            return null;
+        var draws =
+            !drawing.Format.IsCanvas
+            && user.May(Right.Draw)
+            && await topics.FindToWriteAsync(id, viewer, cancel) is { } topic
+            && await WhyClosedAsync(topic, user, cancel) is null;
+        return new(await _pasts.GetAsync((id, viewer), () => access.PastAsync(id, viewer, CancellationToken.None), cancel), draws);
+    }
 
     /// <inheritdoc cref="Drawing.HistoryStart" path="/summary"/>
-    public async Task<Guid> HistoryStartAsync(OpenDrawing drawing, Viewer viewer, CancellationToken cancel)
+    public async Task<Guid> HistoryStartAsync(OpenDrawing drawing, ClaimsPrincipal user, CancellationToken cancel)
     {
-        var past = await PastAsync(drawing, viewer, cancel);
-        return drawing.Read(d => d.HistoryStart(past));
+        var history = await HistoryAccessAsync(drawing, user, cancel);
+        return drawing.Read(d => d.HistoryStart(history));
     }
 
     /// <summary>True if guests can see the topic.</summary>

@@ -27,6 +27,10 @@ public sealed class Whiteboard(DrawingFormat format) : Drawing(format)
     /// <summary>The keys of the shapes that were ever removed.</summary>
     private readonly HashSet<string?> _removed = [];
 
+    /// <summary>The latest edit that adds no shape, and the latest <c>clear</c> or <c>restore</c>.</summary>
+    private Guid _lastChange,
+        _lastModeration;
+
     public override long Bytes => _bytes;
 
     public override double Fullness => (double)_bytes / MaxBytes;
@@ -49,9 +53,16 @@ public sealed class Whiteboard(DrawingFormat format) : Drawing(format)
     public override string Hash() =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(Shapes().Select(LineOf)))));
 
+    /// <summary>Those who draw share the history, except what a moderator took out. Others get only the present state.</summary>
+    protected override Guid LastTakenOut(bool draws) => draws ? _lastModeration : _lastChange;
+
     protected override void Apply(int number, Guid author, DrawingEdit? edit)
     {
         _edits.Add(edit is null ? null : new(IdOf(number), author, edit));
+        if (edit is { AddsShape: false })
+            _lastChange = Later(_lastChange, IdOf(number));
+        if (edit is { IsForModerators: true })
+            _lastModeration = Later(_lastModeration, IdOf(number));
         if (edit is { Op: EditOp.Remove })
             _removed.Add(edit.Key);
         var letters = (edit?.Text?.Length ?? 0) + (edit?.Label?.Length ?? 0) + (edit?.From?.Length ?? 0) + (edit?.To?.Length ?? 0);
