@@ -230,6 +230,23 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task All_files_of_all_versions_are_erased()
+    {
+        using var admin = mariaDb.Admin(mariaDb.A);
+        List<JsonElement> files = [];
+        for (var i = 0; i < 53; i++)
+            files.Add(await FileAsync(admin, $"{i}.txt", $"{Guid.NewGuid()}"));
+        var post = await PostAsync(admin, await mariaDb.TopicAsync(), "Here they come");
+        var texts = files.Chunk(20).Select(some => string.Join(' ', some.Select(Markdown)));
+        foreach (var body in texts.Concat(Enumerable.Range(0, 200).Select(number => $"Version {number}")))
+            (await admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body })).EnsureSuccessStatusCode();
+
+        var answer = await (await EraseAsync(admin, post, "private")).Content.ReadFromJsonAsync<JsonElement>();
+
+        Assert.Equal(files.Select(Id).Order(), answer.GetProperty("files").EnumerateArray().Select(id => id.GetGuid()).Order());
+    }
+
+    [Fact]
     public async Task The_files_of_the_search_index_contain_no_text_of_an_erased_post()
     {
         var file = Path.Combine(mariaDb.Server.Folder, $"{Guid.NewGuid():N}.db");

@@ -10,7 +10,7 @@ public sealed record ErasureBody(string? Reason);
 
 /// <summary>The result of an erasure.</summary>
 /// <param name="Files">The files that were erased with the post.</param>
-/// <param name="FilesKept">Files of the post that stay, because other posts use them or because this could not be checked in time.</param>
+/// <param name="FilesKept">Files of the post that stay, because other posts use them.</param>
 public sealed record ErasureAnswer(Guid Id, IReadOnlyList<Guid> Files, IReadOnlyList<Guid> FilesKept, string Node, int Copies);
 
 /// <summary>The API endpoint that erases posts.</summary>
@@ -32,7 +32,8 @@ internal static class ErasureEndpoints
             return Problem(403, "Only administrators can erase a post. Moderators can delete it.");
         if (post.IsErased)
             return Results.Ok(new ErasureAnswer(id, [], [], call.Node, 0));
-        var plan = await erasure.PlanAsync(id, call.Cancel);
+        // On a very large board, the search for other uses can take longer than a proxy waits.
+        var plan = await erasure.PlanAsync(id, CancellationToken.None);
         var result = await erasure.EraseAsync(post, plan, call.User, body.Reason!);
         return Done(
             $"/p/{id}",

@@ -6,7 +6,6 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
-using Connect.Node.Files;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing;
@@ -14,7 +13,7 @@ namespace Connect.BoardWeb.Publishing;
 /// <summary>What is deleted together with an erased post.</summary>
 /// <param name="Versions">The number of texts: the original and all edits.</param>
 /// <param name="Files">Files that no other post uses. They are erased too.</param>
-/// <param name="Kept">Files that stay, because other posts use them or because this could not be checked in time.</param>
+/// <param name="Kept">Files that stay, because other posts use them.</param>
 /// <param name="Copies">Its <see cref="PostCopies"/> on this node. Each gets a decision, because earlier releases look for none.</param>
 public sealed record ErasurePlan(int Versions, IReadOnlyList<StoredFile> Files, IReadOnlyList<StoredFile> Kept, IReadOnlyList<Guid> Copies);
 
@@ -22,11 +21,8 @@ public sealed record ErasurePlan(int Versions, IReadOnlyList<StoredFile> Files, 
 /// Erases posts permanently, while a deletion only hides them. The board's database account cannot change rows. So it records the erasure,
 /// which hides the post immediately, and the daemon of each node deletes the text when the record arrives (docs/adr/0024).
 /// </summary>
-public sealed class PostErasure(BoardDatabase database, FileReader files, Reports reports, WriteBatcher writes, TimeProvider time)
+public sealed class PostErasure(BoardDatabase database, FileReader files, Reports reports, WriteBatcher writes)
 {
-    /// <summary>The maximum number of files of a post that are erased.</summary>
-    public const int MaxFiles = 50;
-
     /// <summary>Only administrators can erase a post.</summary>
     public static bool MayErase(PostView post, ClaimsPrincipal user) => user.May(Right.Erase) && !post.IsErased;
 
@@ -51,18 +47,13 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
     {
         var copies = await database.ReadAsync(c => PostCopies.Of(c, [post]), cancel);
         IReadOnlyList<Guid> erased = [post, .. copies];
-        var texts = await database.ReadAsync(c => LinkedFiles.TextsOf(c, erased), cancel);
-        List<StoredFile> linked =
-        [
-            .. (await files.FindAsync([.. texts.SelectMany(t => FileAddress.In(t, MaxFiles)).Distinct().Take(MaxFiles)], cancel)).Where(f =>
-                !f.IsErased
-            ),
-        ];
+        var (versions, named) = await database.ReadAsync(c => LinkedFiles.Of(c, erased), cancel);
+        var linked = (await files.FindAsync(named, cancel)).FindAll(f => !f.IsErased);
         List<StoredFile> all = [.. linked, .. await files.TwinsAsync([.. linked.Select(f => f.Id)], cancel)];
         var usedElsewhere =
-            all.Count == 0 ? [] : await LinkedFiles.UsedElsewhereAsync(database, erased, [.. all.Select(f => f.Id)], time, cancel);
-        var kept = all.Where(f => usedElsewhere?.Contains(f.Id) != false).Select(f => f.Whole.Id).ToHashSet();
-        return new(texts.Count, [.. all.Where(f => !kept.Contains(f.Whole.Id))], [.. linked.Where(f => kept.Contains(f.Whole.Id))], copies);
+            all.Count == 0 ? [] : await LinkedFiles.UsedElsewhereAsync(database, erased, [.. all.Select(f => f.Id)], cancel);
+        var kept = all.Where(f => usedElsewhere.Contains(f.Id)).Select(f => f.Whole.Id).ToHashSet();
+        return new(versions, [.. all.Where(f => !kept.Contains(f.Whole.Id))], [.. linked.Where(f => kept.Contains(f.Whole.Id))], copies);
     }
 
     /// <summary>Erases a post and the files that only this post uses, and closes its reports.</summary>

@@ -19,9 +19,6 @@ public sealed class DrawingErasure(
     WriteBatcher writes
 )
 {
-    /// <summary>The number of pictures that are checked, with a few queries each. Further ones are kept.</summary>
-    private const int MaxPictures = 500;
-
     /// <returns>With a result, the ids of the pictures by whether they were erased.</returns>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer, or a node needs an upgrade.</exception>
     public async Task<(WriteResult? Result, ILookup<bool, Guid>? Pictures, Refusal? Refusal)> EraseAsync(
@@ -56,7 +53,7 @@ public sealed class DrawingErasure(
         var (all, onlyHere) = (edits.Select(saved => saved.Edit.File).OfType<Guid>().ToHashSet(), new HashSet<Guid>());
         if (all.Count > 0)
             await mentions.UpdateAsync(cancel);
-        foreach (var file in await files.FindAsync([.. all.Take(MaxPictures)], cancel))
+        foreach (var file in await files.FindAsync(all, cancel))
             if (await places.ReadAsync(file, cancel) is { IsOfBoard: false, Showing: [] } used && used.Ever.All(place => place == topic.Id))
                 onlyHere.Add(file.Id);
         return all.ToLookup(onlyHere.Contains);

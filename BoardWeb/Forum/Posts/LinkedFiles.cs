@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data;
 using Connect.Node.Database;
+using Connect.Node.Files;
 using Dapper;
 
 namespace Connect.BoardWeb.Forum.Posts;
@@ -9,46 +10,46 @@ namespace Connect.BoardWeb.Forum.Posts;
 /// <summary>Reads the stored texts of posts, whoever can see them, to find the files that go with an erased one.</summary>
 internal static partial class LinkedFiles
 {
-    /// <summary>The maximum number of edits that are searched for files: the latest ones.</summary>
-    private const int MaxVersions = 200;
-
     /// <summary>The number of posts in one query of the search for other uses.</summary>
     private const int RowsAtOnce = 10_000;
-
-    /// <summary>The deadline of the search for other uses. 15 s.</summary>
-    private static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Clocks differ, so a post can seem to be older than a file in it. One day.</summary>
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromDays(1);
 
-    /// <summary>The texts of these posts and of their edits.</summary>
-    public static List<string> TextsOf(DbConnection connection, IReadOnlyList<Guid> posts) =>
-        connection
-            .Query<string>(
-                $"""
-                SELECT body FROM post WHERE id IN @posts UNION ALL
-                (SELECT body FROM post_revision WHERE post_id IN @posts AND kind = '{RevisionKind.Edit}'
-                  ORDER BY id DESC LIMIT {MaxVersions})
-                """,
-                new { posts = posts.Select(Ids.Bytes) }
-            )
-            .AsList();
+    /// <summary>The number of texts of these posts and of their edits, and the files that any of them names.</summary>
+    public static (int Versions, HashSet<Guid> Files) Of(DbConnection connection, IReadOnlyList<Guid> posts)
+    {
+        const string Text = "IF(body LIKE '%/f/%', body, '')";
+        var (versions, files) = (0, new HashSet<Guid>());
+        var texts = connection.Query<string>(
+            $"""
+            SELECT {Text} FROM post WHERE id IN @posts UNION ALL
+            SELECT {Text} FROM post_revision WHERE post_id IN @posts AND kind = '{RevisionKind.Edit}'
+            """,
+            new { posts = posts.Select(Ids.Bytes) },
+            buffered: false
+        );
+        foreach (var text in texts)
+        {
+            versions++;
+            files.UnionWith(FileAddress.In(text, int.MaxValue));
+        }
+        return (versions, files);
+    }
 
-    /// <summary>The files that another post or an earlier version of one uses; null if not all posts could be searched in time.</summary>
-    public static async Task<HashSet<Guid>?> UsedElsewhereAsync(
+    /// <summary>The files that another post or an earlier version of one uses. It reads all texts since the oldest file, because an
+    /// erasure cannot be completed later. Each of its queries has a deadline.</summary>
+    public static async Task<HashSet<Guid>> UsedElsewhereAsync(
         BoardDatabase database,
         IReadOnlyList<Guid> erased,
         HashSet<Guid> files,
-        TimeProvider time,
         CancellationToken cancel
     )
     {
-        var (began, found) = (time.GetTimestamp(), new HashSet<Guid>());
+        var found = new HashSet<Guid>();
         foreach (var (table, of) in new[] { ("post", "id"), ("post_revision", "post_id") })
             for (Guid? at = Uuid7.LowestAt(Uuid7.TimeOf(files.Min()) - ClockTolerance); at is { } from; )
             {
-                if (time.GetElapsedTime(began) > SearchTimeout)
-                    return null;
                 (var texts, at) = await database.ReadAsync(c => Texts(c, table, of, erased, from), cancel);
                 found.UnionWith(
                     texts.SelectMany(t => FileLink().Matches(t)).Select(m => Guid.Parse(m.Groups[1].ValueSpan)).Where(files.Contains)
