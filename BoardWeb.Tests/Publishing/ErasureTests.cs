@@ -5,6 +5,7 @@ using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Reading.Search;
+using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Publishing.Erasing;
 using Connect.BoardWeb.Tests.Stage;
@@ -227,6 +228,39 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Contains("erased ", (await reader.GoAsync("/moderation/log")).QuerySelector(".log")!.TextContent, StringComparison.Ordinal);
         page = await reader.GoAsync($"/p/{post}");
         Assert.Null(page.QuerySelector("#restore, #edit, #delete, #history"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_title_goes_with_the_first_post_but_not_with_a_reply(bool onPage)
+    {
+        using var ada = await TestAccount.NewAsync(mariaDb, mariaDb.A, "administrator");
+        using var ann = await TestAccount.NewAsync(mariaDb, mariaDb.A);
+        var title = $"thief{PageTests.Unique().ToLowerInvariant()}";
+        var (topic, first) = await ann.TopicAsync("general", title);
+        await ada.ReplyAsync(topic, "This stays");
+
+        await EraseByAdaAsync(await ann.ReplyAsync(topic, "So it is"), saysSo: false);
+        Assert.Equal(title, (string?)(await ann.CallAsync($"GET topics/{topic}"))["title"]);
+        await EraseByAdaAsync(first, saysSo: true);
+
+        foreach (var path in new[] { $"/t/{topic}", $"/t/{topic}/feed", "/", "/moderation/log", "/notifications" })
+            Assert.DoesNotContain(title, (await ada.Browser.GoAsync(path)).Source.Text, StringComparison.Ordinal);
+        await ada.CallAsync($"PATCH topics/{topic}", new { title = "A new title" });
+        await new StoredWords(mariaDb).EraseAsync();
+        Assert.Empty(await new StoredWords(mariaDb).FindAsync(title));
+        Assert.Equal("A new title", (string?)(await ann.CallAsync($"GET topics/{topic}"))["title"]);
+
+        async Task EraseByAdaAsync(Guid post, bool saysSo)
+        {
+            var form = await ada.Browser.GoAsync($"/p/{post}/erase");
+            Assert.Equal(saysSo, form.QuerySelector("main")!.TextContent.Contains("the title and the tags", StringComparison.Ordinal));
+            if (onPage)
+                await ada.Browser.SendAsync("#erase", ("Reason", "private"));
+            else
+                await ada.CallAsync($"POST posts/{post}/erase", new { reason = "private" });
+        }
     }
 
     [Fact]

@@ -20,7 +20,9 @@ internal static class ErasureEndpoints
         api.MapPost("/posts/{id:guid}/erase", EraseAsync)
             .NeedsScope(TokenScopes.Administer)
             .Changes<ErasureAnswer>(403, 404, 422)
-            .WithSummary("Erase a post permanently, with its earlier versions and the files that no other post uses (administrators)");
+            .WithSummary(
+                "Erase a post permanently, with its versions, its own files and the title of a topic that it began (administrators)"
+            );
 
     private static async Task<IResult> EraseAsync(Guid id, ErasureBody body, ApiCall call, PostReader posts, PostErasure erasure)
     {

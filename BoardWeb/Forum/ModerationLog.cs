@@ -38,7 +38,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
     /// <summary>The decision <c>x</c> is no private matter, no repetition and no part of a large erasure.</summary>
     private static readonly string IsListed = $"""
         {ValidId.Is("x.id")} AND NOT {Conversations.Is("x.subject_id")} AND NOT ({IsAboutUnusedFile})
-          AND NOT ({ErasureSql.EndsInternalText})
+          AND NOT ({ErasureSql.EndsInternalText}) AND NOT (x.property = '{Erasure.Property}' AND x.value = '{Erasure.Title}')
           AND x.property NOT IN ('{EntryKinds.Founded}', '{NewcomerKinds.Consent}', '{LookKinds.BannerClosed}')
           AND NOT (x.property = '{DecisionProperty.Version}' AND {Conversations.Contain("x.subject_id")})
           AND NOT ({IdMarks.IsDerived("x.id")} AND (x.property IN ('{DecisionProperty.Review}', '{DecisionProperty.Refused}')

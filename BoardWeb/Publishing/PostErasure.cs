@@ -1,9 +1,12 @@
+using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Tables;
@@ -15,7 +18,14 @@ namespace Connect.BoardWeb.Publishing;
 /// <param name="Files">Files that no other post uses. They are erased too.</param>
 /// <param name="Kept">Files that stay, because other posts use them.</param>
 /// <param name="Copies">Its <see cref="PostCopies"/> on this node. Each gets a decision, because earlier releases look for none.</param>
-public sealed record ErasurePlan(int Versions, IReadOnlyList<StoredFile> Files, IReadOnlyList<StoredFile> Kept, IReadOnlyList<Guid> Copies);
+/// <param name="Topics">The topics that it has begun, also before a move. They lose their titles and tags.</param>
+public sealed record ErasurePlan(
+    int Versions,
+    IReadOnlyList<StoredFile> Files,
+    IReadOnlyList<StoredFile> Kept,
+    IReadOnlyList<Guid> Copies,
+    IReadOnlyList<Guid> Topics
+);
 
 /// <summary>
 /// Erases posts permanently, while a deletion only hides them. The board's database account cannot change rows. So it records the erasure,
@@ -38,6 +48,13 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
             new NewDecision(next(), file, DecisionProperty.Erased, Erasure.File, by, reason),
         ];
 
+    /// <summary>The decisions that erase all titles and tags that a topic has had.</summary>
+    public static NewRow[] OfTitle(Func<Guid> next, Guid topic, Guid by, string reason)
+    {
+        var title = new NewDecision(next(), topic, DecisionProperty.Title, Erasure.NoTitle, by, reason);
+        return [title, .. Of(next, Erasure.Title, title.Id, by, reason)];
+    }
+
     /// <summary>The error in the reason, or null. The reason stays visible for moderators.</summary>
     public static string? ReasonFault(string? reason) => UserText.IsInvisible(reason) ? T["EraseReasonMissing"] : PostRules.Reason(reason);
 
@@ -53,10 +70,16 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
         var usedElsewhere =
             all.Count == 0 ? [] : await LinkedFiles.UsedElsewhereAsync(database, erased, [.. all.Select(f => f.Id)], cancel);
         var kept = all.Where(f => usedElsewhere.Contains(f.Id)).Select(f => f.Whole.Id).ToHashSet();
-        return new(versions, [.. all.Where(f => !kept.Contains(f.Whole.Id))], [.. linked.Where(f => kept.Contains(f.Whole.Id))], copies);
+        return new(
+            versions,
+            [.. all.Where(f => !kept.Contains(f.Whole.Id))],
+            [.. linked.Where(f => kept.Contains(f.Whole.Id))],
+            copies,
+            await database.ReadAsync(c => TopicsBegunBy(c, erased), cancel)
+        );
     }
 
-    /// <summary>Erases a post and the files that only this post uses, and closes its reports.</summary>
+    /// <summary>Erases a post with all that its plan lists, and closes its reports.</summary>
     public async Task<WriteResult> EraseAsync(PostView post, ErasurePlan plan, ClaimsPrincipal by, string reason)
     {
         var author = Identity.AccountOf(by)!.Value;
@@ -75,9 +98,20 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
                             new NewDecision(next(), copy, DecisionProperty.Erased, Erasure.Post, author, reason),
                         }
                     ),
+                    .. plan.Topics.SelectMany(topic => OfTitle(next, topic, author, reason: "")),
                     .. plan.Files.SelectMany(f => OfFile(next, f.Id, author, reason)),
                 ]
             )
         );
     }
+
+    /// <summary>A moved post keeps its time, so it can be the first one in the topic of somebody else. That title stays.</summary>
+    private static List<Guid> TopicsBegunBy(DbConnection connection, IReadOnlyList<Guid> posts) =>
+        [
+            .. from post in StoredRows.OfPosts(connection, posts)
+            where FirstPost.Of(connection, post.Place) == post.Id
+            from topic in StoredRows.OfTopics(connection, post.Place)
+            where topic.Author == post.Author
+            select topic.Id,
+        ];
 }

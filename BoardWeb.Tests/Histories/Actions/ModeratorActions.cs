@@ -163,6 +163,8 @@ internal static class ModeratorActions
         var call = s.Either($"POST /api/v1/posts/{post.Id}/erase", $"POST /p/{post.Id}/erase");
         await s.SendAsync(s.Administrator, call, ("reason", "private"));
         post.IsErased = true;
+        foreach (var begun in post.FormerTopics.Append(post.Topic).Where(topic => topic.Author == post.Author))
+            begun.Titles.Add("maybe erased");
     }
 
     private static Topic AnyInChannel(Scene s) => s.Any<Topic>(t => t.Channel is not null);

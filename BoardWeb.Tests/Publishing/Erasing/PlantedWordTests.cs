@@ -42,9 +42,9 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
         await _moderator.SignInAsync("administrator", stage.Token);
         using var ann = await SignedUp.OnAsync(stage.A);
         using var ben = await SignedUp.OnAsync(stage.A);
-        var erasures = await WriteAsync(ben, withTitles: false);
+        var erasures = await WriteAsync(ben);
         erasures.Add(await DrawAsync(ben));
-        await WriteAsync(ann, withTitles: true);
+        await WriteAsync(ann);
         var name = await FillAccountAsync(ann, ben);
 
         var stored = new StoredWords(stage);
@@ -92,11 +92,9 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
         return JsonNode.Parse(text)!;
     }
 
-    /// <param name="withTitles">Only closing erases titles, tags and the reasons for changing a topic.</param>
     /// <returns>What erases it all, if the account stays.</returns>
-    private async Task<List<Func<Task>>> WriteAsync(SignedUp person, bool withTitles)
+    private async Task<List<Func<Task>>> WriteAsync(SignedUp person)
     {
-        string OfTopic(string field) => withTitles ? _words[field] : "plain";
         var content = new ByteArrayContent(Encoding.UTF8.GetBytes(_words["file_part.bytes"]));
         var file = await SendAsync(person.Api, $"POST files?name={_words["postFiles?name"]}.txt", content);
         await SendAsync(Admin, $"DELETE files/{file["id"]}?reason={_words["deleteFilesId?reason"]}");
@@ -108,9 +106,9 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
             "POST channels/general/topics",
             new
             {
-                title = OfTopic("NewTopicBody.title"),
+                title = _words["NewTopicBody.title"],
                 body = $"{_words["NewTopicBody.body"]} {file["markdown"]}",
-                tags = new[] { OfTopic("NewTopicBody.tags") },
+                tags = new[] { _words["NewTopicBody.tags"] },
                 poll,
                 @event = new
                 {
@@ -123,15 +121,15 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
         var (topic, first) = (opened["id"], (Guid)opened["postId"]!);
         var elsewhere = new { date = $"{startsAt:yyyy-MM-dd}", place = _words["EventDateBody.place"] };
         await SendAsync(person.Api, $"PUT posts/{first}/event/date", elsewhere);
-        await SendAsync(person.Api, $"PUT topics/{topic}/tags", new { tags = new[] { OfTopic("TopicTagsBody.tags") } });
+        await SendAsync(person.Api, $"PUT topics/{topic}/tags", new { tags = new[] { _words["TopicTagsBody.tags"] } });
         await SendAsync(
             person.Api,
             $"PATCH topics/{topic}",
-            new { title = $"{OfTopic("TopicChangesBody.title")}!", reason = OfTopic("TopicChangesBody.reason") }
+            new { title = $"{_words["TopicChangesBody.title"]}!", reason = _words["TopicChangesBody.reason"] }
         );
         await ModerateAsync(person, first);
-        await SendAsync(Admin, $"PUT topics/{topic}/slow-mode", new { seconds = 60, reason = OfTopic("SlowModeBody.reason") });
-        await SendAsync(Admin, $"PATCH topics/{topic}", new { locked = true, reason = OfTopic("TopicChangesBody.reason") });
+        await SendAsync(Admin, $"PUT topics/{topic}/slow-mode", new { seconds = 60, reason = _words["SlowModeBody.reason"] });
+        await SendAsync(Admin, $"PATCH topics/{topic}", new { locked = true, reason = _words["TopicChangesBody.reason"] });
 
         var other = await Stage.TopicAsync();
         var reply = (await SendAsync(person.Api, $"POST topics/{other}/posts", new { body = _words["NewPostBody.body"] }))["id"]!;
@@ -139,11 +137,11 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
         {
             posts = new[] { (Guid)reply },
             channel = "general",
-            title = OfTopic("MoveBody.title"),
+            title = _words["MoveBody.title"],
             reason = _words["MoveBody.reason"],
         };
         var split = (await SendAsync(Admin, $"POST topics/{other}/move", move))["topic"];
-        var held = await HoldAsync(person, OfTopic("NewTopicBody.title"));
+        var held = await HoldAsync(person, _words["NewTopicBody.title"]);
 
         var note = (await SendAsync(Admin, $"POST topics/{other}/notes", new { body = _words["NewNoteBody.body"] }))["id"];
         await SendAsync(Admin, $"POST posts/{note}/erase", Because);

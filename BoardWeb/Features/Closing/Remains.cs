@@ -63,11 +63,7 @@ public sealed class Remains(ClosedAccounts accounts, WriteBatcher writes, Merged
     private static NewRow[] OfPost(Func<Guid> next, Guid post, Guid author) =>
         [new NewPostRevision(next(), post, author, RevisionKind.Erase, ""), .. PostErasure.Of(next, Erasure.Post, post, author, Reason)];
 
-    private static NewRow[] OfTitle(Func<Guid> next, Guid topic, Guid author)
-    {
-        var title = new NewDecision(next(), topic, DecisionProperty.Title, Erasure.NoTitle, author, Reason);
-        return [title, .. PostErasure.Of(next, Erasure.Title, title.Id, author, Reason)];
-    }
+    private static NewRow[] OfTitle(Func<Guid> next, Guid topic, Guid author) => PostErasure.OfTitle(next, topic, author, Reason);
 
     private static NewRow[] OfFile(Func<Guid> next, Guid file, Guid author) => PostErasure.OfFile(next, file, author, Reason);
 
