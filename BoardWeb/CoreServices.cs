@@ -18,6 +18,7 @@ using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Moves;
 using Connect.BoardWeb.Publishing.Undoing;
@@ -53,6 +54,7 @@ internal static class CoreServices
         services
             .AddProjection<ChannelColors>()
             .AddSingleton<AppearanceTexts>()
+            .AddSingleton<BoardTextFiles>()
             .AddSingleton<AppearanceEditing>()
             .AddSingleton<LookEditing>();
         services.AddSingleton<TopicRenewal>().AddHostedService(p => p.GetRequiredService<TopicRenewal>());

@@ -18,6 +18,7 @@ public sealed class AppearanceEditing(
     BoardSettingsReader settings,
     AppearanceTexts texts,
     LogoStorage logos,
+    BoardTextFiles files,
     DecisionReader decisions,
     DecisionWriter writer,
     WriteBatcher writes
@@ -56,7 +57,7 @@ public sealed class AppearanceEditing(
     public async Task<Outcome> SetGreetingAsync(ClaimsPrincipal by, string? typed, CancellationToken cancel)
     {
         var body = typed?.ReplaceLineEndings("\n").TrimEnd() ?? "";
-        if (AppearanceTexts.Fault(body) is { } fault)
+        if ((AppearanceTexts.Fault(body) ?? await files.FaultAsync(body, PageReaders.Members, cancel)) is { } fault)
             return Refusal.Invalid("body", fault);
         if (UserText.IsInvisible(body))
             return await SaveAsync(by, [Set(NewcomerKinds.Greeting, "")], cancel);
@@ -184,7 +185,12 @@ public sealed class AppearanceEditing(
         var refusal = Refusal.OfFields(
             ("title", LineFault(page.Title, FreePage.MaxTitle)),
             ("slug", there is not null && there != old ? T["FreePage.Taken"] : PostRules.Slug(page.Slug)),
-            ("body", UserText.IsInvisible(body) ? T["BodyMissing"] : AppearanceTexts.Fault(body))
+            (
+                "body",
+                UserText.IsInvisible(body)
+                    ? T["BodyMissing"]
+                    : AppearanceTexts.Fault(body) ?? await files.FaultAsync(body, page.Readers, cancel)
+            )
         );
         if (refusal is not null)
             return refusal;

@@ -59,6 +59,7 @@ public sealed class LookEditing(
     BoardSettingsReader settings,
     AppearanceTexts texts,
     VisibleFiles files,
+    BoardTextFiles textFiles,
     DecisionReader decisions,
     DecisionWriter writer,
     WriteBatcher writes
@@ -92,7 +93,7 @@ public sealed class LookEditing(
             (nameof(draft.Picture), await MayShowAsync(by, draft.Picture, cancel) ? null : T["Banner.PictureGone"]),
             (nameof(draft.Title), LineFault(draft.Title, BoardBanner.MaxTitle)),
             (nameof(draft.Line), LineFault(draft.Line, BoardBanner.MaxLine)),
-            (nameof(draft.Text), TextFault(draft.Text) ?? await FileFaultAsync(draft.Text, cancel))
+            (nameof(draft.Text), TextFault(draft.Text) ?? await textFiles.FaultAsync(draft.Text, PageReaders.Board, cancel))
         );
 
     public async Task<Outcome> SaveAsync(ClaimsPrincipal by, LookDraft draft, CancellationToken cancel)
@@ -140,15 +141,6 @@ public sealed class LookEditing(
 
     private static string? TextFault(string text) =>
         text.Length > LookDraft.MaxText ? T["BoardWelcomeFault", LookDraft.MaxText] : AppearanceTexts.Fault(text);
-
-    /// <summary>The text gives a file no readers. The preview would hide that, because administrators see more.</summary>
-    private async Task<string?> FileFaultAsync(string text, CancellationToken cancel)
-    {
-        foreach (var file in FileAddress.In(text, int.MaxValue))
-            if (await files.FindAsync(file, Identity.Guest, cancel) is not { IsHidden: false })
-                return T["Front.HiddenFile", $"/f/{file}"];
-        return null;
-    }
 
     /// <summary>The address comes from the form. It must be the current picture, or one that this person has uploaded for it.</summary>
     private async Task<bool> MayShowAsync(ClaimsPrincipal by, string picture, CancellationToken cancel) =>

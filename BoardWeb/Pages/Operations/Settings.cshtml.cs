@@ -22,6 +22,7 @@ public sealed class SettingsModel(
     DecisionWriter decisions,
     BoardRules boardRules,
     AppearanceEditing appearance,
+    BoardTextFiles files,
     WriteBatcher writes
 ) : SettingsPage
 {
@@ -93,6 +94,8 @@ public sealed class SettingsModel(
             ModelState.AddModelError(nameof(Welcome), T["BoardWelcomeFault", BoardSettings.MaxWelcome]);
         if (Rules?.Trim().Length > 0 && PostRules.Body(Rules).Fault is { } rules)
             ModelState.AddModelError(nameof(Rules), rules);
+        foreach (var field in new[] { nameof(Welcome), nameof(Rules) })
+            AddError(field, await files.FaultAsync(Sent(field) ?? "", PageReaders.Board, cancel, publisher: Me));
         var before = Current.Entry;
         var entry = Wanted.Entry.With(MembersOnly == WasMembersOnly ? null : MembersOnly, null, null, null);
         if (!ModelState.IsValid)
