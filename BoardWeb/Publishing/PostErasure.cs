@@ -33,6 +33,9 @@ public sealed record ErasurePlan(
 /// </summary>
 public sealed class PostErasure(BoardDatabase database, FileReader files, Reports reports, WriteBatcher writes)
 {
+    /// <summary>The number of ids in one query. The versions of a post can name any number of files, also ones that do not exist.</summary>
+    private const int FilesAtOnce = 500;
+
     /// <summary>Only administrators can erase a post.</summary>
     public static bool MayErase(PostView post, ClaimsPrincipal user) => user.May(Right.Erase) && !post.IsErased;
 
@@ -65,7 +68,9 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
         var copies = await database.ReadAsync(c => PostCopies.Of(c, [post]), cancel);
         IReadOnlyList<Guid> erased = [post, .. copies];
         var (versions, named) = await database.ReadAsync(c => LinkedFiles.Of(c, erased), cancel);
-        var linked = (await files.FindAsync(named, cancel)).FindAll(f => !f.IsErased);
+        List<StoredFile> linked = [];
+        foreach (var some in named.Order().Chunk(FilesAtOnce))
+            linked.AddRange((await files.FindAsync(some, cancel)).Where(f => !f.IsErased));
         List<StoredFile> all = [.. linked, .. await files.TwinsAsync([.. linked.Select(f => f.Id)], cancel)];
         var usedElsewhere =
             all.Count == 0 ? [] : await LinkedFiles.UsedElsewhereAsync(database, erased, [.. all.Select(f => f.Id)], cancel);
