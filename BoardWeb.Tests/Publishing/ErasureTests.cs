@@ -263,6 +263,28 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task After_a_merge_each_title_goes_with_the_post_that_began_its_topic(bool erasesOlder)
+    {
+        using var ada = await TestAccount.NewAsync(mariaDb, mariaDb.A, "administrator");
+        using var ann = await TestAccount.NewAsync(mariaDb, mariaDb.A);
+        var (older, _) = await ada.TopicAsync("general", "Older");
+        var (newer, opening) = await ann.TopicAsync("general", "Newer");
+        await ada.CallAsync($"POST topics/{older}/move", new { to = newer });
+        var moved = (await ada.ListAsync($"topics/{newer}/posts", "id"))[0];
+        Assert.NotEqual(opening, Guid.Parse(moved));
+
+        await ada.CallAsync($"POST posts/{(erasesOlder ? moved : $"{opening}")}/erase", new { reason = "private" });
+
+        await new StoredWords(mariaDb).EraseAsync();
+        Assert.Equal(erasesOlder ? ("…", "Newer") : ("Older", "…"), (await StoredTitleAsync(older), await StoredTitleAsync(newer)));
+
+        Task<string> StoredTitleAsync(Guid topic) =>
+            mariaDb.SqlAsync(c => c.QuerySingle<string>($"SELECT title FROM topic WHERE id = 0x{topic:N}"));
+    }
+
     [Fact]
     public async Task All_files_of_all_versions_are_erased()
     {
