@@ -2,6 +2,7 @@ using System.Net;
 using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Files;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Publishing;
@@ -49,6 +50,25 @@ public sealed class BoardTextFileTests(MariaDbStage ring)
 
         Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);
         Assert.Contains("Not all readers", page.QuerySelector("main")!.TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_deleted_file_in_the_saved_rules_does_not_block_the_settings()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        var link = await FileForAsync(ada, "everybody");
+        var rules = (await ada.Browser.GoAsync("/settings")).QuerySelector("[name=Rules]")!.TextContent;
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        await ada.Browser.SendAsync("main form", ("Rules", link));
+        await ada.CallAsync($"DELETE files/{FileAddress.In(link, 1).Single()}");
+
+        await mona.Browser.GoAsync("/settings");
+        await mona.Browser.SendAsync("main form");
+        var status = mona.Browser.Status;
+        await mona.Browser.GoAsync("/settings");
+        await mona.Browser.SendAsync("main form", ("Rules", rules));
+
+        Assert.Equal(HttpStatusCode.OK, status);
     }
 
     /// <summary>The Markdown of a new file, which is in a topic with this audience.</summary>

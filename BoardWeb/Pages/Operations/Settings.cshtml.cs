@@ -94,8 +94,10 @@ public sealed class SettingsModel(
             ModelState.AddModelError(nameof(Welcome), T["BoardWelcomeFault", BoardSettings.MaxWelcome]);
         if (Rules?.Trim().Length > 0 && PostRules.Body(Rules).Fault is { } rules)
             ModelState.AddModelError(nameof(Rules), rules);
-        foreach (var field in new[] { nameof(Welcome), nameof(Rules) })
-            AddError(field, await files.FaultAsync(Sent(field) ?? "", PageReaders.Board, cancel, publisher: Me));
+        // The form always sends both texts. A file that has lost its readers since must not block the other settings.
+        var storedRules = await boardRules.ReadAsync(cancel);
+        foreach (var (field, saved) in new[] { (nameof(Welcome), Current.Welcome), (nameof(Rules), storedRules) })
+            AddError(field, await files.FaultAsync(Sent(field) ?? "", PageReaders.Board, cancel, publisher: Me, saved));
         var before = Current.Entry;
         var entry = Wanted.Entry.With(MembersOnly == WasMembersOnly ? null : MembersOnly, null, null, null);
         if (!ModelState.IsValid)
@@ -114,8 +116,8 @@ public sealed class SettingsModel(
             HasFormulas = Formulas ?? Current.HasFormulas,
             DefaultLanguage = Sent(nameof(DefaultLanguage)) is null ? Current.DefaultLanguage : LanguageTag.Of(DefaultLanguage),
         };
-        if (Sent(nameof(Rules))?.Trim() is { } text && await boardRules.ReadAsync(cancel) is var stored && text != stored)
-            Remember(await boardRules.SaveAsync(User, TypedNumbers.Keep(text, stored)));
+        if (Sent(nameof(Rules))?.Trim() is { } text && text != storedRules)
+            Remember(await boardRules.SaveAsync(User, TypedNumbers.Keep(text, storedRules)));
         var result = (await decisions.SaveAsync(User, null, [.. ChangesTo(wanted), .. ofEntry, .. ofLook])).Result!;
         await settings.ReadAsync(cancel);
         var done = result.Ids.Count == 0 && Sent(nameof(Rules)) is null ? (Confirmation?)null : Confirmation.SettingsSaved;

@@ -16,9 +16,16 @@ public sealed class BoardTextFiles(VisibleFiles files, FileReader stored, BoardS
 
     /// <summary>The error that names the first file which some readers cannot see; null if there is none.</summary>
     /// <param name="publisher">The account whose files this text makes public; null if it gives no file readers.</param>
-    public async Task<string?> FaultAsync(string text, PageReaders readers, CancellationToken cancel, Guid? publisher = null)
+    /// <param name="saved">The text that this one replaces. Its files are not checked again.</param>
+    public async Task<string?> FaultAsync(
+        string text,
+        PageReaders readers,
+        CancellationToken cancel,
+        Guid? publisher = null,
+        string saved = ""
+    )
     {
-        var (board, named) = (settings.Current, FileAddress.In(text, int.MaxValue));
+        var (board, named) = (settings.Current, FileAddress.In(text, int.MaxValue).Except(FileAddress.In(saved, int.MaxValue)).ToList());
         var hasGuests = readers == PageReaders.Everybody || (readers == PageReaders.Board && !board.Entry.MembersOnly);
         var published = (publisher is null ? [] : await stored.FindAsync(named, cancel)).Where(file => file.AuthorId == publisher);
         foreach (var id in named.Except(published.Select(file => file.Id)))
