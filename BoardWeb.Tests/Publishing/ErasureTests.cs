@@ -5,6 +5,7 @@ using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Reading.Search;
+using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Publishing.Erasing;
 using Connect.BoardWeb.Tests.Stage;
@@ -227,6 +228,78 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Contains("erased ", (await reader.GoAsync("/moderation/log")).QuerySelector(".log")!.TextContent, StringComparison.Ordinal);
         page = await reader.GoAsync($"/p/{post}");
         Assert.Null(page.QuerySelector("#restore, #edit, #delete, #history"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_title_goes_with_the_first_post_but_not_with_a_reply(bool onPage)
+    {
+        using var ada = await TestAccount.NewAsync(mariaDb, mariaDb.A, "administrator");
+        using var ann = await TestAccount.NewAsync(mariaDb, mariaDb.A);
+        var title = $"thief{PageTests.Unique().ToLowerInvariant()}";
+        var (topic, first) = await ann.TopicAsync("general", title);
+        await ada.ReplyAsync(topic, "This stays");
+
+        await EraseByAdaAsync(await ann.ReplyAsync(topic, "So it is"), saysSo: false);
+        Assert.Equal(title, (string?)(await ann.CallAsync($"GET topics/{topic}"))["title"]);
+        await EraseByAdaAsync(first, saysSo: true);
+
+        foreach (var path in new[] { $"/t/{topic}", $"/t/{topic}/feed", "/", "/moderation/log", "/notifications" })
+            Assert.DoesNotContain(title, (await ada.Browser.GoAsync(path)).Source.Text, StringComparison.Ordinal);
+        await ada.CallAsync($"PATCH topics/{topic}", new { title = "A new title" });
+        await new StoredWords(mariaDb).EraseAsync();
+        Assert.Empty(await new StoredWords(mariaDb).FindAsync(title));
+        Assert.Equal("A new title", (string?)(await ann.CallAsync($"GET topics/{topic}"))["title"]);
+
+        async Task EraseByAdaAsync(Guid post, bool saysSo)
+        {
+            var form = await ada.Browser.GoAsync($"/p/{post}/erase");
+            Assert.Equal(saysSo, form.QuerySelector("main")!.TextContent.Contains("the title and the tags", StringComparison.Ordinal));
+            if (onPage)
+                await ada.Browser.SendAsync("#erase", ("Reason", "private"));
+            else
+                await ada.CallAsync($"POST posts/{post}/erase", new { reason = "private" });
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task After_a_merge_each_title_goes_with_the_post_that_began_its_topic(bool erasesOlder)
+    {
+        using var ada = await TestAccount.NewAsync(mariaDb, mariaDb.A, "administrator");
+        using var ann = await TestAccount.NewAsync(mariaDb, mariaDb.A);
+        var (older, _) = await ada.TopicAsync("general", "Older");
+        var (newer, opening) = await ann.TopicAsync("general", "Newer");
+        await ada.CallAsync($"POST topics/{older}/move", new { to = newer });
+        var moved = (await ada.ListAsync($"topics/{newer}/posts", "id"))[0];
+        Assert.NotEqual(opening, Guid.Parse(moved));
+
+        await ada.CallAsync($"POST posts/{(erasesOlder ? moved : $"{opening}")}/erase", new { reason = "private" });
+
+        await new StoredWords(mariaDb).EraseAsync();
+        Assert.Equal(erasesOlder ? ("…", "Newer") : ("Older", "…"), (await StoredTitleAsync(older), await StoredTitleAsync(newer)));
+
+        Task<string> StoredTitleAsync(Guid topic) =>
+            mariaDb.SqlAsync(c => c.QuerySingle<string>($"SELECT title FROM topic WHERE id = 0x{topic:N}"));
+    }
+
+    [Fact]
+    public async Task All_files_of_all_versions_are_erased()
+    {
+        using var admin = mariaDb.Admin(mariaDb.A);
+        List<JsonElement> files = [];
+        for (var i = 0; i < 53; i++)
+            files.Add(await FileAsync(admin, $"{i}.txt", $"{Guid.NewGuid()}"));
+        var post = await PostAsync(admin, await mariaDb.TopicAsync(), "Here they come");
+        var texts = files.Chunk(20).Select(some => string.Join(' ', some.Select(Markdown)));
+        foreach (var body in texts.Concat(Enumerable.Range(0, 200).Select(number => $"Version {number}")))
+            (await admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body })).EnsureSuccessStatusCode();
+
+        var answer = await (await EraseAsync(admin, post, "private")).Content.ReadFromJsonAsync<JsonElement>();
+
+        Assert.Equal(files.Select(Id).Order(), answer.GetProperty("files").EnumerateArray().Select(id => id.GetGuid()).Order());
     }
 
     [Fact]

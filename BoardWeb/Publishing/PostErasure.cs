@@ -1,31 +1,41 @@
+using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
-using Connect.Node.Files;
 using Connect.Node.Tables;
+using Dapper;
 
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>What is deleted together with an erased post.</summary>
 /// <param name="Versions">The number of texts: the original and all edits.</param>
 /// <param name="Files">Files that no other post uses. They are erased too.</param>
-/// <param name="Kept">Files that stay, because other posts use them or because this could not be checked in time.</param>
+/// <param name="Kept">Files that stay, because other posts use them.</param>
 /// <param name="Copies">Its <see cref="PostCopies"/> on this node. Each gets a decision, because earlier releases look for none.</param>
-public sealed record ErasurePlan(int Versions, IReadOnlyList<StoredFile> Files, IReadOnlyList<StoredFile> Kept, IReadOnlyList<Guid> Copies);
+/// <param name="Topics">The topics that it has begun, also before a move. They lose their titles and tags.</param>
+public sealed record ErasurePlan(
+    int Versions,
+    IReadOnlyList<StoredFile> Files,
+    IReadOnlyList<StoredFile> Kept,
+    IReadOnlyList<Guid> Copies,
+    IReadOnlyList<Guid> Topics
+);
 
 /// <summary>
 /// Erases posts permanently, while a deletion only hides them. The board's database account cannot change rows. So it records the erasure,
 /// which hides the post immediately, and the daemon of each node deletes the text when the record arrives (docs/adr/0024).
 /// </summary>
-public sealed class PostErasure(BoardDatabase database, FileReader files, Reports reports, WriteBatcher writes, TimeProvider time)
+public sealed class PostErasure(BoardDatabase database, FileReader files, Reports reports, WriteBatcher writes)
 {
-    /// <summary>The maximum number of files of a post that are erased.</summary>
-    public const int MaxFiles = 50;
+    /// <summary>The number of ids in one query. The versions of a post can name any number of files, also ones that do not exist.</summary>
+    private const int FilesAtOnce = 500;
 
     /// <summary>Only administrators can erase a post.</summary>
     public static bool MayErase(PostView post, ClaimsPrincipal user) => user.May(Right.Erase) && !post.IsErased;
@@ -42,6 +52,13 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
             new NewDecision(next(), file, DecisionProperty.Erased, Erasure.File, by, reason),
         ];
 
+    /// <summary>The decisions that erase all titles and tags that a topic has had.</summary>
+    public static NewRow[] OfTitle(Func<Guid> next, Guid topic, Guid by, string reason)
+    {
+        var title = new NewDecision(next(), topic, DecisionProperty.Title, Erasure.NoTitle, by, reason);
+        return [title, .. Of(next, Erasure.Title, title.Id, by, reason)];
+    }
+
     /// <summary>The error in the reason, or null. The reason stays visible for moderators.</summary>
     public static string? ReasonFault(string? reason) => UserText.IsInvisible(reason) ? T["EraseReasonMissing"] : PostRules.Reason(reason);
 
@@ -51,21 +68,24 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
     {
         var copies = await database.ReadAsync(c => PostCopies.Of(c, [post]), cancel);
         IReadOnlyList<Guid> erased = [post, .. copies];
-        var texts = await database.ReadAsync(c => LinkedFiles.TextsOf(c, erased), cancel);
-        List<StoredFile> linked =
-        [
-            .. (await files.FindAsync([.. texts.SelectMany(t => FileAddress.In(t, MaxFiles)).Distinct().Take(MaxFiles)], cancel)).Where(f =>
-                !f.IsErased
-            ),
-        ];
+        var (versions, named) = await database.ReadAsync(c => LinkedFiles.Of(c, erased), cancel);
+        List<StoredFile> linked = [];
+        foreach (var some in named.Order().Chunk(FilesAtOnce))
+            linked.AddRange((await files.FindAsync(some, cancel)).Where(f => !f.IsErased));
         List<StoredFile> all = [.. linked, .. await files.TwinsAsync([.. linked.Select(f => f.Id)], cancel)];
         var usedElsewhere =
-            all.Count == 0 ? [] : await LinkedFiles.UsedElsewhereAsync(database, erased, [.. all.Select(f => f.Id)], time, cancel);
-        var kept = all.Where(f => usedElsewhere?.Contains(f.Id) != false).Select(f => f.Whole.Id).ToHashSet();
-        return new(texts.Count, [.. all.Where(f => !kept.Contains(f.Whole.Id))], [.. linked.Where(f => kept.Contains(f.Whole.Id))], copies);
+            all.Count == 0 ? [] : await LinkedFiles.UsedElsewhereAsync(database, erased, [.. all.Select(f => f.Id)], cancel);
+        var kept = all.Where(f => usedElsewhere.Contains(f.Id)).Select(f => f.Whole.Id).ToHashSet();
+        return new(
+            versions,
+            [.. all.Where(f => !kept.Contains(f.Whole.Id))],
+            [.. linked.Where(f => kept.Contains(f.Whole.Id))],
+            copies,
+            await database.ReadAsync(c => TopicsBegunBy(c, erased), cancel)
+        );
     }
 
-    /// <summary>Erases a post and the files that only this post uses, and closes its reports.</summary>
+    /// <summary>Erases a post with all that its plan lists, and closes its reports.</summary>
     public async Task<WriteResult> EraseAsync(PostView post, ErasurePlan plan, ClaimsPrincipal by, string reason)
     {
         var author = Identity.AccountOf(by)!.Value;
@@ -84,9 +104,31 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
                             new NewDecision(next(), copy, DecisionProperty.Erased, Erasure.Post, author, reason),
                         }
                     ),
+                    .. plan.Topics.SelectMany(topic => OfTitle(next, topic, author, reason: "")),
                     .. plan.Files.SelectMany(f => OfFile(next, f.Id, author, reason)),
                 ]
             )
         );
     }
+
+    /// <summary>A moved post keeps its time, so it can be the first one in the topic of somebody else. That title stays.</summary>
+    private static List<Guid> TopicsBegunBy(DbConnection connection, IReadOnlyList<Guid> posts) =>
+        [
+            .. from post in StoredRows.OfPosts(connection, posts)
+            where FirstPost.Of(connection, post.Place) == post.Id || CameWithTopic(connection, post)
+            from topic in StoredRows.OfTopics(connection, post.Place)
+            where topic.Author == post.Author
+            select topic.Id,
+        ];
+
+    /// <summary>Such a post is no longer the first one if an older one was moved in. A split topic came with no new post.</summary>
+    private static bool CameWithTopic(DbConnection connection, StoredRow post) =>
+        connection.ExecuteScalar<bool>(
+            $"""
+            SELECT EXISTS ({ErasureSql.TopicsOfFirstPosts}
+              AND p.id = (SELECT MIN(m.id) FROM post m WHERE m.topic_id = t.id AND m.id >= t.id)
+              AND NOT EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = t.id AND d.property = '{DecisionProperty.SplitFrom}'))
+            """,
+            new { subjects = new[] { Ids.Bytes(post.Id) } }
+        );
 }
