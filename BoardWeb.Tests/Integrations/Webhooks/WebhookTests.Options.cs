@@ -170,6 +170,25 @@ public sealed partial class WebhookTests
     }
 
     [Fact]
+    public async Task A_JSON_webhook_gets_no_text_of_a_hidden_topic()
+    {
+        await using var receiver = await WebhookReceiver.StartAsync();
+        var stage = await stages.BeginAsync();
+        var (topic, post) = await stage.TopicAsync("Quince title", "Hello");
+        await CallAsync(stage, $"PATCH topics/{topic}", new { hidden = true });
+        await CallAsync(stage, $"PUT posts/{post}/poll", new { question = "Quince?", choices = (string[])["Yes", "No"] });
+        await HookAsync(stage, receiver.Url, All);
+
+        await CallAsync(stage, $"PUT posts/{post}", new { body = "Quince edit" });
+        await CallAsync(stage, $"POST topics/{topic}/posts", new { body = "Quince reply" });
+        await CallAsync(stage, $"POST posts/{post}/reports", new { reason = "Rude" });
+        await receiver.WaitAsync(3).WithJobAsync("webhooks", stage.A);
+
+        Assert.All(receiver.Deliveries, d => Assert.True(d.Data.GetProperty("topic").GetProperty("hidden").GetBoolean()));
+        Assert.All(receiver.Deliveries, d => Assert.DoesNotContain("Quince", d.Body));
+    }
+
+    [Fact]
     public async Task An_added_event_brings_no_past_and_the_next_sender_repeats_it()
     {
         await using var receiver = await WebhookReceiver.StartAsync();

@@ -11,7 +11,7 @@ namespace Connect.BoardWeb.Integrations.Webhooks;
 
 /// <summary>
 /// Reads what receivers get about an event. It describes the current state, so a post that was deleted in the meantime has no text.
-/// Webhooks get nothing about places that not everybody can see.
+/// Webhooks get nothing about places that not everybody can see, and no text of a hidden topic.
 /// </summary>
 public sealed class WebhookPayloads(
     PostReader posts,
@@ -49,8 +49,12 @@ public sealed class WebhookPayloads(
             return null;
         var topic = await topics.FindAsync(post.Topic, Identity.Staff, cancel);
         var channel = topic is null ? null : await channels.FindAsync(topic.Channel, Identity.Guest, cancel);
-        var data = new Dictionary<string, object?> { ["topic"] = topic is null ? null : Of(topic, channel), ["post"] = Of(post) };
         var isShown = topic is { IsHidden: false, IsEmpty: false, Removal: null };
+        var data = new Dictionary<string, object?>
+        {
+            ["topic"] = topic is null ? null : Of(topic, channel, isShown),
+            ["post"] = Of(post, isShown),
+        };
         var text =
             isShown && !post.IsDeleted ? Words(CoauthorOf(post)?.By ?? post.Author, WholePost.ExcerptOf(post, time.GetUtcNow())) : null;
         if (type == WebhookEvent.PostChanged)
@@ -90,18 +94,18 @@ public sealed class WebhookPayloads(
             ? post
             : null;
 
-    private object Of(TopicView topic, ChannelView? channel) =>
+    private object Of(TopicView topic, ChannelView? channel, bool isShown) =>
         new
         {
             topic.Id,
-            topic.Title,
+            title = isShown ? topic.Title : null,
             channel = channel?.Slug,
             topic.Author,
             url = $"{Board}/t/{topic.Id}",
             hidden = topic.IsHidden,
         };
 
-    private object Of(PostView post) =>
+    private object Of(PostView post, bool isShown) =>
         new
         {
             post.Id,
@@ -110,8 +114,8 @@ public sealed class WebhookPayloads(
             post.AuthorId,
             editor = CoauthorOf(post)?.By,
             editorId = CoauthorOf(post)?.ById,
-            body = post.IsDeleted ? null : post.Body,
-            details = WholePost.DetailsOf(post, time.GetUtcNow()),
+            body = isShown && !post.IsDeleted ? post.Body : null,
+            details = isShown ? WholePost.DetailsOf(post, time.GetUtcNow()) : "",
             createdAt = post.CreatedAt,
             deleted = post.IsDeleted,
             edited = post.State.EditedAt is not null,
