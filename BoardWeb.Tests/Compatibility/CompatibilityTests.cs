@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Connect.Backup.Format;
 using Connect.Backup.Restoring;
 using Connect.Backup.Snapshots;
@@ -211,7 +212,23 @@ public sealed class CompatibilityTests(MariaDbStage stage)
 
     /// <summary>The values of all objects. The first and the last line describe the export itself.</summary>
     private static IEnumerable<string> Exported(string export, BackupObjects? restored) =>
-        export.TrimEnd().Split('\n')[1..^1].Select(line => JsonElement.Parse(line)).SelectMany(item => ValuesOfExported(item, restored));
+        export
+            .TrimEnd()
+            .Split('\n')[1..^1]
+            .Select(line => JsonElement.Parse(line))
+            .Where(item => !IsEarlyTotal(item))
+            .SelectMany(item => ValuesOfExported(item, restored));
+
+    /// <summary>The releases showed and exported the result of their recorded secret poll, which is still open.</summary>
+    private static bool IsEarlyTotal(JsonElement item) => Has(item, "kind", "totals") && Has(item, "question", "Which day?");
+
+    /// <inheritdoc cref="IsEarlyTotal(JsonElement)"/>
+    private static bool IsEarlyTotal(JsonElement poll, string path) =>
+        Has(poll, "secret", bool.TrueString)
+        && Has(poll, "closed", bool.FalseString)
+        && Regex.IsMatch(path, @"\.(votes|voters|outdated) = ");
+
+    private static bool Has(JsonElement item, string name, string text) => item.TryGetProperty(name, out var value) && $"{value}" == text;
 
     /// <summary>A content in a bucket has no rows for its parts, so a restore gives them new ids.</summary>
     private static IEnumerable<string> ValuesOfExported(JsonElement item, BackupObjects? restored) =>
@@ -224,7 +241,8 @@ public sealed class CompatibilityTests(MariaDbStage stage)
         {
             JsonValueKind.Object => json.EnumerateObject()
                 .Where(f => !NotStored.Contains(f.Name))
-                .SelectMany(f => Values($"{path}.{f.Name}", f.Value)),
+                .SelectMany(f => Values($"{path}.{f.Name}", f.Value))
+                .Where(value => !IsEarlyTotal(json, value)),
             JsonValueKind.Array => json.EnumerateArray()
                 .SelectMany((item, i) => Values($"{path}[{i}]", item))
                 .Append($"{path} has {json.GetArrayLength()} items"),

@@ -99,14 +99,14 @@ public sealed class MergedPersonTests(MariaDbStage mariaDb, MySqlStage mysql)
         await JsonAsync(ann.Api.GetAsync($"/api/v1/files/{unsent}"), 404);
         Assert.DoesNotContain(unsent, await ann.Api.GetStringAsync("/api/v1/account/export"));
         await poll.VoteAsync(ann.Api, [2]);
-        Assert.Equal("2: Tea 0, Coffee 1, Water 1", await poll.ResultAsync());
+        Assert.Equal("2: Tea 0, Coffee 1, Water 1", await poll.CountedAsync());
 
         await ann.PostAsync("account/merge", new { name = old.Name, password = PlainBrowser.Password }, 200);
         Assert.Equal((ann.Name, ann.Name, "sent.txt open.txt unsent.txt", true), await PrivateAsync());
         Assert.Contains(unsent, await ann.Api.GetStringAsync("/api/v1/account/export"));
-        Assert.Equal("2: Tea 0, Coffee 1, Water 1", await poll.ResultAsync());
+        Assert.Equal("2: Tea 0, Coffee 1, Water 1", await poll.CountedAsync());
         await poll.VoteAsync(ann.Api, [0]);
-        Assert.Equal("1: Tea 1, Coffee 0, Water 0", await poll.ResultAsync());
+        Assert.Equal("1: Tea 1, Coffee 0, Water 0", await poll.CountedAsync());
         Assert.Contains(old.Name, (await ann.Browser.GoAsync("/account/close")).QuerySelector("#merged")!.TextContent);
 
         await JsonAsync(admin.DeleteAsync($"/api/v1/accounts/{old.Id}/merge"));

@@ -58,11 +58,11 @@ public sealed class PollTests(MariaDbStage ring, MySqlStage mysql)
         {
             var poll = await TestPoll.NewAsync(stage, ann, secret: table != "vote");
             await Task.WhenAll(poll.VoteAsync(ann.Api, [0]), poll.VoteAsync(elsewhere, [1]), poll.VoteAsync(ann.Api, [2]));
-            Assert.Equal(1, (int)(await poll.ReadAsync())["voters"]!);
+            Assert.StartsWith("1: ", await poll.CountedAsync());
             await poll.VoteAsync(ann.Api, [0]);
             await poll.VoteAsync(ann.Api, [0, 1], 422);
             await poll.ArriveAsync(table, ann.Id, Now.AddMinutes(-1), $"'{poll.Ids[1]}'");
-            Assert.Equal("1: Tea 1, Coffee 0, Water 0", await poll.ResultAsync());
+            Assert.Equal("1: Tea 1, Coffee 0, Water 0", await poll.CountedAsync());
 
             var end = (DateTimeOffset)(await ann.PostAsync($"posts/{poll.Post}/poll/close", new { }, 200))["poll"]!["closesAt"]!;
             await poll.VoteAsync(ann.Api, [1], 409);
@@ -148,18 +148,15 @@ public sealed class PollTests(MariaDbStage ring, MySqlStage mysql)
         using var ann = await SignedUp.OnAsync(ring.A);
         using var bob = await SignedUp.OnAsync(ring.A);
         using var guest = ring.B.Client();
-        foreach (var secret in new[] { false, true })
-        {
-            var poll = await TestPoll.NewAsync(ring, ann, secret);
-            using var stream = new StreamReader(await guest.GetStreamAsync($"/t/{poll.Topic}/live"));
-            await poll.VoteAsync(bob.Api, [1]);
-            using var end = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-            var text = "";
-            while (!text.Contains("1 person voted"))
-                text += await stream.ReadLineAsync(end.Token) ?? throw new EndOfStreamException();
-            Assert.DoesNotContain(bob.Name, text);
-            Assert.DoesNotContain("data-take", text);
-        }
+        var poll = await TestPoll.NewAsync(ring, ann);
+        using var stream = new StreamReader(await guest.GetStreamAsync($"/t/{poll.Topic}/live"));
+        await poll.VoteAsync(bob.Api, [1]);
+        using var end = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var text = "";
+        while (!text.Contains("1 person voted"))
+            text += await stream.ReadLineAsync(end.Token) ?? throw new EndOfStreamException();
+        Assert.DoesNotContain(bob.Name, text);
+        Assert.DoesNotContain("data-take", text);
     }
 
     [Theory]
@@ -176,8 +173,9 @@ public sealed class PollTests(MariaDbStage ring, MySqlStage mysql)
         await JsonAsync(admin.PostAsJsonAsync($"/api/v1/topics/{poll.Topic}/move", new { posts = new[] { poll.Post }, to = other }));
         await poll.VoteAsync(ann.Api, [2], 404);
         poll = poll with { Topic = other, Post = (Guid)(await JsonAsync(admin.GetAsync($"/api/v1/posts/{poll.Post}")))["movedTo"]! };
-        Assert.Equal("1: Tea 0, Coffee 1, Water 0", await poll.ResultAsync());
-        Assert.Equal("1: Tea 0, Coffee 0, Water 1", TestPoll.ResultIn((await poll.VoteAsync(ann.Api, [2]))["poll"]!));
+        Assert.Equal("1: Tea 0, Coffee 1, Water 0", await poll.CountedAsync());
+        await poll.VoteAsync(ann.Api, [2]);
+        Assert.Equal("1: Tea 0, Coffee 0, Water 1", await poll.CountedAsync());
         Assert.Equal(secret, (bool)(await poll.ReadAsync())["secret"]!);
 
         await JsonAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{other}", new { locked = true }));
@@ -219,6 +217,7 @@ public sealed class PollTests(MariaDbStage ring, MySqlStage mysql)
         await JsonAsync(admin.PutAsJsonAsync($"/api/v1/accounts/{bob.Id}/removal", new { reason = "Spam" }));
         Assert.Equal("0: Tea 0, Coffee 0, Water 0", await open.ResultAsync());
         await JsonAsync(admin.PostAsJsonAsync($"/api/v1/accounts/{bob.Id}/close", new { name = bob.Name, posts = "erased" }));
+        await JsonAsync(admin.PostAsync($"{secret.Address}/close", null));
         Assert.Equal("1: Tea 0, Coffee 1, Water 0", await secret.ResultAsync());
 
         await JsonAsync(admin.DeleteAsync(secret.Address));
@@ -235,6 +234,8 @@ public sealed class PollTests(MariaDbStage ring, MySqlStage mysql)
         {
             var poll = await TestPoll.NewAsync(ring, ann, secret, maxChoices: 3);
             await poll.VoteAsync(bob.Api, [0, 2]);
+            if (secret)
+                await JsonAsync(ann.Api.PostAsync($"{poll.Address}/close", null));
             var lines = (await admin.GetStringAsync("/api/v1/export"))
                 .Split('\n')
                 .Where(line => line.Contains($"\"post\":\"{poll.Post}"))

@@ -1,8 +1,12 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using Connect.BoardWeb.Features.Polls;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Stage;
 using Dapper;
+using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
 
@@ -59,6 +63,15 @@ internal sealed record TestPoll(StageOn Stage, Guid Topic, Guid Post, string[] I
     }
 
     public async Task<string> ResultAsync() => ResultIn(await ReadAsync());
+
+    /// <summary>The result that the poll would show if it closed now. A secret one has none before.</summary>
+    public async Task<string> CountedAsync()
+    {
+        await Stage.StepAsync();
+        var post = await Stage.B.Service<PostReader>().FindAsync(Post, Viewer.Staff, TestContext.Current.CancellationToken);
+        var poll = Poll.Of(post!)!;
+        return $"{poll.Voters}: {string.Join(", ", poll.Choices.Select(choice => $"{choice.Text} {choice.Votes}"))}";
+    }
 
     /// <summary>A row arrives from the other side of a partition.</summary>
     /// <param name="values">SQL for the columns after the post and the author.</param>

@@ -51,7 +51,7 @@ internal static class PollActions
     [Action(1, After = nameof(ClosePoll))]
     public static async Task ReopenPoll(Scene s)
     {
-        var poll = AnyPoll(s, poll => poll.IsClosed);
+        var poll = AnyPoll(s, poll => poll is { IsClosed: true, IsSecret: false });
         var call = s.Either($"POST /api/v1/posts/{poll.Post.Id}/poll/reopen", $"POST /p/{poll.Post.Id}/poll/edit?handler=reopen");
         await s.SendAsync(Editor(s, poll), call);
         poll.IsClosed = false;

@@ -6,13 +6,14 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.Polls;
 
 /// <param name="Id">Stands for this text as an answer to this question. Another text or question has another id.</param>
-public sealed record PollChoice(string Id, string Text, int Votes);
+/// <param name="Votes">Null until a secret poll has closed.</param>
+public sealed record PollChoice(string Id, string Text, int? Votes);
 
-/// <summary>The poll of a post with its result, as all readers see it.</summary>
+/// <summary>The poll of a post with its result. Readers get it only through <see cref="AsShown"/>.</summary>
 /// <param name="Question">Empty if the poll was removed or erased.</param>
 /// <param name="MaxChoices">How many choices one person can pick.</param>
 /// <param name="IsSecret">The post has or had a secret poll.</param>
-internal sealed record Poll(Guid Post, string Question, SequenceKey<PollChoice> List, bool IsMultiple, int MaxChoices, bool IsSecret)
+public sealed record Poll(Guid Post, string Question, SequenceKey<PollChoice> List, bool IsMultiple, int MaxChoices, bool IsSecret)
     : ILargeDetail,
         IDetailInWords
 {
@@ -30,10 +31,10 @@ internal sealed record Poll(Guid Post, string Question, SequenceKey<PollChoice> 
     public bool HasOnlyTotals { get; init; }
 
     /// <summary>The number of people whose vote counts.</summary>
-    public int Voters { get; init; }
+    public int? Voters { get; init; }
 
     /// <summary>The number of people who voted only for choices that the poll does not have any more.</summary>
-    public int Outdated { get; init; }
+    public int? Outdated { get; init; }
 
     public int Bytes => 300 + (sizeof(char) * Question.Length) + Choices.Sum(choice => 150 + (sizeof(char) * choice.Text.Length));
 
@@ -59,6 +60,20 @@ internal sealed record Poll(Guid Post, string Question, SequenceKey<PollChoice> 
         IsRemoved ? [] : [T["Polls.InWords", Question], .. Choices.Select(choice => $"○ {choice.Text}")];
 
     public bool IsClosedAt(DateTimeOffset now) => IsClosedByHand || HasOnlyTotals || ClosesAt <= now;
+
+    /// <summary>A secret poll has no numbers until it is closed. Otherwise the moment at which one rises could reveal a vote.</summary>
+    public Poll AsShown(bool isClosed) =>
+        IsSecret && !isClosed
+            ? this with
+            {
+                List = new([.. Choices.Select(choice => choice with { Votes = null })]),
+                Voters = null,
+                Outdated = null,
+            }
+            : this;
+
+    /// <summary>A secret poll that has shown its result takes no further votes, because the difference could reveal them.</summary>
+    public bool IsFinalAt(DateTimeOffset now) => IsSecret && IsClosedAt(now);
 
     /// <summary>The ids in a stored vote that are choices of this poll, in its order.</summary>
     public List<string> ChosenIn(string? vote) => [.. Choices.Select(choice => choice.Id).Intersect((vote ?? "").Split(' '))];

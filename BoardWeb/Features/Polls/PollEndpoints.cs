@@ -8,7 +8,8 @@ namespace Connect.BoardWeb.Features.Polls;
 /// <summary>A poll and its result.</summary>
 /// <param name="MaxChoices">How many choices one person can pick.</param>
 /// <param name="ClosesAt">Null if it has no end.</param>
-/// <param name="Voters">The number of people whose vote counts.</param>
+/// <param name="Voters">The number of people whose vote counts. Like all numbers of votes, it is null until a secret poll has
+/// closed.</param>
 /// <param name="Outdated">The number of people who voted only for choices that the poll does not have any more.</param>
 public sealed record PollItem(
     string Question,
@@ -18,12 +19,15 @@ public sealed record PollItem(
     bool Secret,
     DateTimeOffset? ClosesAt,
     bool Closed,
-    int Voters,
-    int Outdated
+    int? Voters,
+    int? Outdated
 )
 {
-    internal static PollItem Of(Poll p, DateTimeOffset now) =>
-        new(p.Question, p.Choices, p.IsMultiple, p.MaxChoices, p.IsSecret, p.ClosesAt, p.IsClosedAt(now), p.Voters, p.Outdated);
+    internal static PollItem Of(Poll poll, DateTimeOffset now)
+    {
+        var p = poll.AsShown(poll.IsClosedAt(now));
+        return new(p.Question, p.Choices, p.IsMultiple, p.MaxChoices, p.IsSecret, p.ClosesAt, p.IsClosedAt(now), p.Voters, p.Outdated);
+    }
 }
 
 /// <param name="Choices">The ids of the choices.</param>
@@ -41,7 +45,9 @@ internal static class PollEndpoints
         poll.MapPut("/poll", SaveAsync).Changes<PollChanged>(403, 404, 409, 422).WithSummary("Add a poll to a post, or change it");
         poll.MapDelete("/poll", RemoveAsync).Changes<PollChanged>(403, 404).WithSummary("Remove a poll");
         poll.MapPost("/poll/close", CloseAsync).Changes<PollChanged>(403, 404).WithSummary("Close a poll now");
-        poll.MapPost("/poll/reopen", ReopenAsync).Changes<PollChanged>(403, 404, 409).WithSummary("Open a closed poll again");
+        poll.MapPost("/poll/reopen", ReopenAsync)
+            .Changes<PollChanged>(403, 404, 409)
+            .WithSummary("Open a closed poll again, unless it is secret");
         poll.MapGet("/poll/vote", ReadVoteAsync).Returns<VoteBody>(403, 404).WithSummary("Read your vote");
         poll.MapPut("/poll/vote", VoteAsync).Changes<PollChanged>(403, 404, 409, 422).WithSummary("Vote, or change your vote");
         poll.MapDelete("/poll/vote", WithdrawAsync).Changes<PollChanged>(403, 404, 409).WithSummary("Withdraw your vote");

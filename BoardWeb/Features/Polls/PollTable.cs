@@ -20,10 +20,10 @@ internal static class PollTable
 {
     /// <summary>The kinds of rows. A secret wording is a kind of its own, so that no later open one replaces it.</summary>
     private const string Open = "open",
-        Closing = "closing",
         Totals = "totals";
 
-    public const string Secret = "secret";
+    public const string Secret = "secret",
+        Closing = "closing";
 
     private static readonly RowOrder Order = new(CoreTables.Poll, "kind");
 
@@ -46,7 +46,7 @@ internal static class PollTable
     public static NewRow TotalsRow(Guid id, Poll poll)
     {
         var lines = string.Join('\n', poll.Choices.Select(choice => $"{choice.Votes} {choice.Text}"));
-        return new(id, CoreTables.Poll, [poll.Post, Guid.Empty, Totals, poll.Question, lines, poll.IsMultiple, 0, 0, poll.Voters]);
+        return new(id, CoreTables.Poll, [poll.Post, Guid.Empty, Totals, poll.Question, lines, poll.IsMultiple, 0, 0, poll.Voters ?? 0]);
     }
 
     /// <summary>The polls of these posts with their results, also removed ones. Each comes with the highest id of its rows and
@@ -82,6 +82,18 @@ internal static class PollTable
     public static bool IsClosing(NewRow row) => row["kind"] is Closing;
 
     public static bool IsTotals(NewRow row) => row["kind"] is Totals;
+
+    /// <summary>True if a closing time came before another row replaced it.</summary>
+    /// <param name="history">A result of <see cref="History"/>.</param>
+    public static bool WasEverClosed(List<NewRow> history, DateTimeOffset now)
+    {
+        var closings = history.FindAll(IsClosing);
+        var replaced = closings.Skip(1).Select(row => Uuid7.TimeOf(row.Id)).Append(now);
+        return closings
+            .Select(row => Convert.ToDecimal(row["closes_at"], CultureInfo.InvariantCulture))
+            .Zip(replaced, (end, until) => end > 0 && end <= until.ToUnixTimeMilliseconds())
+            .Contains(true);
+    }
 
     /// <summary>Null if no wording has arrived.</summary>
     private static Poll? Fold(IEnumerable<Row> latest, IEnumerable<AnswerRound> rounds)

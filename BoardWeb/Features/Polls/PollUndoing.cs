@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Features.Polls;
 
 /// <summary>How a rewind treats the polls of other people: the earlier wording or closing time is saved again. The votes for that wording
 /// then count again.</summary>
-internal sealed class PollUndoing(PostReader posts, ChangeFeed feed) : IUndoRule
+internal sealed class PollUndoing(PostReader posts, ChangeFeed feed, TimeProvider time) : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
@@ -37,6 +37,11 @@ internal sealed class PollUndoing(PostReader posts, ChangeFeed feed) : IUndoRule
                 var whyNot = isMoved || rows.Exists(PollTable.IsTotals) ? T["Rewind.Not.Poll"] : null;
                 var kept = earlier.LastOrDefault();
                 var round = kind.Key ? null : AnswerRounds.StartToRestore(rounds, kept?.Id);
+                // Only another closing time, or the return of earlier votes, could open a secret poll again.
+                var (poll, now) = (Poll.LastOf(post)!, time.GetUtcNow());
+                var mayOpen = kind.Key || (round is not null && !poll.IsClosedAt(now));
+                if (poll.IsSecret && mayOpen && (poll.IsClosedAt(now) || PollTable.WasEverClosed(rows, now)))
+                    whyNot ??= T["Polls.StaysClosed"];
                 var step = undo.ToStep(work => PlanAsync(work, post, kind.Key, kept, round, undo.Rows.First), whyNot);
                 steps.Add(step with { Note = step.Note ?? (kind.Key ? T["Rewind.PollEnd"] : T["Rewind.Poll"]) });
             }

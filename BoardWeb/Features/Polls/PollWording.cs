@@ -10,7 +10,8 @@ namespace Connect.BoardWeb.Features.Polls;
 /// <param name="Choices">Their texts, as plain text.</param>
 /// <param name="Multiple">People can pick several choices.</param>
 /// <param name="MaxChoices">With <paramref name="Multiple"/>: how many; null for all.</param>
-/// <param name="Secret">Nobody sees who voted for what. It cannot be switched off; null keeps it as it is.</param>
+/// <param name="Secret">Nobody sees who voted for what, or the result before the poll closes. It cannot be switched off; null keeps it
+/// as it is.</param>
 /// <param name="ClosesAt">Null for no end, but a closed poll stays closed.</param>
 /// <param name="DiscardVotes">Allows a change after which votes do not count any more. Without it, the response is 409.</param>
 public sealed record PollBody(
@@ -84,11 +85,12 @@ internal sealed record PollWording(string Question, IReadOnlyList<string> Choice
 
     public bool IsLike(PollWording other) => other with { Choices = Choices } == this && Choices.SequenceEqual(other.Choices);
 
-    /// <summary>True if the poll has votes that would not count with this wording.</summary>
+    /// <summary>True if the poll may have votes that would not count with this wording.</summary>
+    /// <param name="poll">A result of <see cref="Poll.AsShown"/>, so that the answer reveals no secret vote.</param>
     public bool DiscardsVotesOf(Poll poll)
     {
         var kept = ChoiceIds.ToHashSet();
-        return poll.Choices.Any(choice => choice.Votes > 0 && (IsSecret != poll.IsSecret || !kept.Contains(choice.Id)));
+        return poll.Choices.Any(choice => choice.Votes is not 0 && (IsSecret != poll.IsSecret || !kept.Contains(choice.Id)));
     }
 
     /// <summary>Text from a spreadsheet has tabs.</summary>

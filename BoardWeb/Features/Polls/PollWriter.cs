@@ -33,9 +33,12 @@ internal sealed class PollWriter(
 
     private static Refusal Imported => Refusal.Conflict(T["Polls.OnlyTotals"]);
 
+    private static Refusal Final => Refusal.Conflict(T["Polls.StaysClosed"]);
+
     public async Task<Outcome> SaveAsync(ClaimsPrincipal user, PostView post, PollBody body, CancellationToken cancel)
     {
-        var (last, poll, now) = (Poll.LastOf(post), Poll.Of(post), time.GetUtcNow());
+        var (last, counted, now) = (Poll.LastOf(post), Poll.Of(post), time.GetUtcNow());
+        var poll = counted?.AsShown(counted.IsClosedAt(now));
         if ((await WhyNotAsync(user, post) ?? PollWording.Check(body, last, now)) is { } refusal)
             return refusal;
         if (poll is { HasOnlyTotals: true })
@@ -43,10 +46,15 @@ internal sealed class PollWriter(
         var (wording, before) = (PollWording.Of(body, last?.IsSecret == true), poll is null ? null : PollWording.Of(poll));
         var isAnew = poll is null ? last is not null : await ShowsEarlierVotesAsync(post, poll, wording, cancel);
         if (poll is not null && body.DiscardVotes != true && (wording.DiscardsVotesOf(poll) || (isAnew && poll.Voters > 0)))
-            return new Refusal(StatusCodes.Status409Conflict, [("discardVotes", T["Polls.WouldDiscard"])]);
+            return new Refusal(
+                StatusCodes.Status409Conflict,
+                [("discardVotes", poll.Voters is null ? T["Polls.MayDiscard"] : T["Polls.WouldDiscard"])]
+            );
         var isReworded = before?.IsLike(wording) != true;
         var closesAt = body.ClosesAt ?? (poll?.IsClosedAt(now) == true ? poll.ClosesAt : null);
         var isRescheduled = closesAt?.ToUnixTimeMilliseconds() != last?.ClosesAt?.ToUnixTimeMilliseconds();
+        if (isRescheduled && poll?.IsFinalAt(now) == true)
+            return Final;
         if (!isReworded && !isRescheduled)
             return await writes.WriteAsync(Write.Nothing);
         var begins = isAnew && AnswerRounds.CanBegin(writes);
@@ -67,16 +75,19 @@ internal sealed class PollWriter(
         }
     }
 
-    /// <param name="closed">False opens the poll again, without a closing time.</param>
+    /// <param name="closed">False opens the poll again, without a closing time, unless it is secret.</param>
     public async Task<Outcome> CloseAsync(ClaimsPrincipal user, PostView post, bool closed)
     {
         if (await WhyNotAsync(user, post) is { } refusal)
             return refusal;
         if (Poll.Of(post) is not { } poll)
             return NoPoll;
-        if (poll.IsClosedAt(time.GetUtcNow()) == closed)
+        var now = time.GetUtcNow();
+        if (poll.IsClosedAt(now) == closed)
             return await writes.WriteAsync(Write.Nothing);
-        return poll.HasOnlyTotals ? Imported : await WriteAsync(user, post, closed ? Closed : Reopened, Rows);
+        if (poll.HasOnlyTotals)
+            return Imported;
+        return poll.IsFinalAt(now) ? Final : await WriteAsync(user, post, closed ? Closed : Reopened, Rows);
 
         // The time of the id is later than all votes that this node knows. Its clock need not be.
         IEnumerable<NewRow> Rows(Func<Guid> next, Guid by)

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Polls;
 
@@ -18,6 +19,8 @@ internal sealed class PollsFeature : Feature
         services.AddSingleton<IReportedPart, ReportedPoll>().AddSingleton<IUndoRule, PollUndoing>();
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Polls/_NewPoll.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Polls/_PollLink.cshtml"));
+        foreach (var (type, table) in new[] { ("poll", CoreTables.Poll), ("answer-round", CoreTables.AnswerRound) })
+            services.AddSingleton<IImportRule>(p => new ClosedSecretPolls(type, table, p.GetRequiredService<TimeProvider>()));
         AddTopicField<PollBody>(services, PollField.Field);
         AddJsonField(services, PollEndpoints.AddField);
     }

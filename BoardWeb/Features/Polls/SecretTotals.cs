@@ -12,8 +12,8 @@ using Dapper;
 
 namespace Connect.BoardWeb.Features.Polls;
 
-/// <summary>Adds the results of secret polls to the export of the board, which contains none of their votes.</summary>
-internal sealed class SecretTotals(ChangeFeed feed, MergedAccounts merged) : IExportPart
+/// <summary>Adds the results of closed secret polls to the export of the board, which contains none of their votes.</summary>
+internal sealed class SecretTotals(ChangeFeed feed, MergedAccounts merged, TimeProvider time) : IExportPart
 {
     /// <summary>The number of polls whose votes one statement counts.</summary>
     private const int PagePolls = 20;
@@ -37,7 +37,7 @@ internal sealed class SecretTotals(ChangeFeed feed, MergedAccounts merged) : IEx
             return ([], null);
         var rows =
             from found in PollTable.Read(connection, feed, merged, posts.Select(Ids.Of))
-            where found.Poll is { HasOnlyTotals: false, Voters: > 0 }
+            where found.Poll is { HasOnlyTotals: false, Voters: > 0 } && found.Poll.IsClosedAt(time.GetUtcNow())
             orderby found.Poll.Post
             select PollTable.TotalsRow(IdOf(found.Poll, found.Latest), found.Poll);
         return ([.. rows], Ids.Of(last));

@@ -23,6 +23,9 @@ public static class ChangedPosts
     public static bool ShowsInLists(Table table) =>
         table == CoreTables.PostRevision || table == CoreTables.Decision || table.Followed!.Contains("topic_id");
 
+    /// <summary>False for rows that nobody may read, like secret votes. An update of open pages would tell their time.</summary>
+    public static bool IsLive(Table table) => table.Place.Kind != PlaceKind.Internal;
+
     /// <summary>Null if the row changes no post.</summary>
     public static Guid? PostOf(RowChange change) =>
         ColumnOf(change.Table) switch

@@ -15,7 +15,10 @@ public sealed class MissedRows(IEnumerable<Table> followed, Guid topic, Watermar
     /// <summary>If the whole board has so many new rows, the topic is read instead. A page that was just loaded has missed few.</summary>
     private const int MaxOfBoard = 1000;
 
-    private readonly List<Table> _tables = [.. followed.Where(table => ChangedPosts.ColumnOf(table) is not null)];
+    private readonly List<Table> _tables =
+    [
+        .. followed.Where(table => ChangedPosts.ColumnOf(table) is not null && ChangedPosts.IsLive(table)),
+    ];
 
     private readonly PostSql _posts = new(viewer, PostFacts.Absence);
 

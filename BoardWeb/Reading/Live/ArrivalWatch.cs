@@ -125,7 +125,7 @@ public sealed class ArrivalWatch(
         var topics = directory.LastRead.DistinctBy(post => post.Id).ToDictionary(post => post.Id, post => post.Topic);
         foreach (var change in changes)
         {
-            if (ChangedPosts.PostOf(change) is not { } post)
+            if (ChangedPosts.PostOf(change) is not { } post || !ChangedPosts.IsLive(change.Table))
                 continue;
             var topic = topics.GetValueOrDefault(post);
             // First, so that a stream which subscribes now gets the row in at least one of the two ways.
