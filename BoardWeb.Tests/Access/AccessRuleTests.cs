@@ -147,6 +147,11 @@ public sealed class AccessRuleTests
             {
                 posts.Add(Insert("post", Hex(topic), Hex(OneOf(people)), "NULL", "'Text'", Key()));
                 Decide(posts[^1], "waits", [.. reviews, "of a later release"]);
+                if (_random.Next(4) == 0)
+                {
+                    Decide(Insert("report", Hex(posts[^1]), Hex(OneOf(people)), "'Rude'"), "handled", "", "1", "1");
+                    Insert("participant", Hex(topic), Hex(Conversations.Moderators), "1", Hex(people[0]));
+                }
                 while (_random.Next(3) == 0)
                     Insert("post_revision", Hex(posts[^1]), Hex(people[0]), OneOf("'delete'", "'restore'", "'erase'"), "NULL", "''");
             }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
@@ -90,12 +91,15 @@ public sealed class Reports(
 
     /// <summary>The posts of these reports, by report.</summary>
     public Task<Dictionary<Guid, Guid>> PostsOfAsync(IEnumerable<Guid> reports, CancellationToken cancel) =>
-        database.ReadAsync(
-            c =>
-                c.Query<(byte[] Id, byte[] Post)>("SELECT id, post_id FROM report WHERE id IN @of", new { of = reports.Select(Ids.Bytes) })
-                    .ToDictionary(report => Ids.Of(report.Id), report => Ids.Of(report.Post)),
-            cancel
-        );
+        database.ReadAsync(c => PostsOf(c, [.. reports]), cancel);
+
+    /// <inheritdoc cref="PostsOfAsync"/>
+    internal static Dictionary<Guid, Guid> PostsOf(DbConnection connection, IReadOnlyCollection<Guid> reports) =>
+        reports.Count == 0
+            ? []
+            : connection
+                .Query<(byte[] Id, byte[] Post)>("SELECT id, post_id FROM report WHERE id IN @of", new { of = reports.Select(Ids.Bytes) })
+                .ToDictionary(report => Ids.Of(report.Id), report => Ids.Of(report.Post));
 
     /// <summary>Those of these ids that belong to reports which the reader handles.</summary>
     public Task<List<Guid>> ExistingAsync(IEnumerable<Guid> ids, Viewer viewer, CancellationToken cancel) =>
@@ -106,7 +110,7 @@ public sealed class Reports(
 
     /// <summary>
     /// Reports a post. <see cref="WriteResult.Existing"/> is set if this person's earlier report is still open. If the post is in a private
-    /// conversation, moderators can read this conversation from then on.
+    /// conversation, moderators can read this conversation while the report is open.
     /// </summary>
     public async Task<Outcome> ReportAsync(ClaimsPrincipal user, PostView post, string? reason, CancellationToken cancel)
     {

@@ -105,6 +105,13 @@ public abstract class BoardPage : PageModel
     protected IActionResult WrittenOrErrorPage(string path, Outcome outcome) =>
         outcome.Refusal is { Status: not StatusCodes.Status404NotFound } refusal ? Refused(refusal.Reason) : Written(path, outcome);
 
+    /// <summary>Where to go after a decision on a post. It can have closed the last report that let moderators read a
+    /// conversation.</summary>
+    protected async Task<string> QueueUnlessShownAsync(PostView post, string path, CancellationToken cancel) =>
+        await HttpContext.RequestServices.GetRequiredService<ReadAccess>().OfAsync(post.Topic, User, cancel) == Visibility.Absent
+            ? "/moderation"
+            : path;
+
     /// <summary>Stores the position of a write, so that the user sees it on other nodes.</summary>
     protected void Remember(WriteResult result) => LastWrite.Remember(HttpContext, result);
 

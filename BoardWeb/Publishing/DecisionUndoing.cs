@@ -66,10 +66,16 @@ public sealed class DecisionUndoing(
         var (found, current) = await database.ReadAsync(c => Read(c, entries), cancel);
         if (entries.Except(found).ToList() is [var missing, ..])
             return Refusal.Invalid("decisions", T["Selection.NotFound", missing]);
+        if ((await FinalAmongAsync(current.Select(c => c.Decision), cancel)).Count > 0)
+            return Refusal.Conflict(T["ReportStaysClosed"]);
         using var undoing = ActorScope.Undo();
         var plan = new ModerationPlan(editing, readers, writer);
         return await PlanAsync(plan, user, current, reason, cancel) ?? await plan.SaveAsync(user, reason, allowMoreReaders);
     }
+
+    /// <inheritdoc cref="ReportedConversations.FinalAmong"/>
+    internal Task<HashSet<Guid>> FinalAmongAsync(IEnumerable<Decision> entries, CancellationToken cancel) =>
+        database.ReadAsync(c => ReportedConversations.FinalAmong(c, entries), cancel);
 
     /// <summary>Adds the opposites of decisions to a plan; a refusal if the user cannot undo one of them.</summary>
     /// <param name="current">Decisions that nothing has replaced, with the value before each; null if there was none.</param>

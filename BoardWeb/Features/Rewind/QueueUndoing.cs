@@ -28,8 +28,11 @@ internal sealed class QueueUndoing(DecisionUndoing undoing, Reports reports, Pos
             steps.Add(UndoStep.Impossible(undo.Entries, T["Rewind.Not.Created"]) with { Target = undo.Target });
         foreach (var some in isFirst[false].Chunk(AtOnce))
         {
-            Func<UndoWork, Task> plan = work => PlanAsync(work, some.Where(undo => undo.State == UndoState.Possible));
-            steps.AddRange(some.Select(undo => undo.ToStep(plan)));
+            var final = await undoing.FinalAmongAsync(some.Select(undo => undo.Entries[^1]), cancel);
+            var stays = some.ToLookup(undo => final.Contains(undo.Entries[^1].Id));
+            Func<UndoWork, Task> plan = work => PlanAsync(work, stays[false].Where(undo => undo.State == UndoState.Possible));
+            steps.AddRange(stays[false].Select(undo => undo.ToStep(plan)));
+            steps.AddRange(stays[true].Select(undo => undo.ToStep(plan, T["ReportStaysClosed"])));
         }
         return steps;
     }

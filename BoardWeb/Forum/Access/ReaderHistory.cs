@@ -175,6 +175,8 @@ internal sealed class ReaderHistory(Guid topic, Guid opened, GroupTable groups, 
                 new { topic = Ids.Bytes(topic) }
             );
             _participants.AddRange(rows.Select(row => (Ids.Of(row.Id), Ids.Of(row.Account), row.Present)));
+            if (_participants.Exists(row => row.Account == Conversations.Moderators))
+                AddEndsOfReports(connection);
             return;
         }
         string[] ofTopic = [DecisionProperty.Channel, DecisionProperty.TopicAudience, DecisionProperty.Hidden];
@@ -182,6 +184,17 @@ internal sealed class ReaderHistory(Guid topic, Guid opened, GroupTable groups, 
         var asked = new HashSet<Guid>();
         while (_decisions.Select(ChannelIn).OfType<Guid>().Append(opened).Where(asked.Add).ToList() is { Count: > 0 } channels)
             _decisions.AddRange(decisions.History(connection, channels, ofChannels));
+    }
+
+    /// <summary>Each closed report counts as the moderators' leaving. The last entry says whether they read now.</summary>
+    private void AddEndsOfReports(DbConnection connection)
+    {
+        var (isRead, closings) = ReportedConversations.Read(connection, topic);
+        _participants.AddRange(closings.Select(id => (id, Conversations.Moderators, false)));
+        _participants.Sort((one, other) => one.Id.CompareTo(other.Id));
+        var last = _participants.FindLastIndex(each => each.Account == Conversations.Moderators);
+        var row = _participants[last];
+        _participants[last] = row with { IsPresent = isRead && (row.IsPresent || closings.Contains(row.Id)) };
     }
 
     /// <summary>The channel to which the decision moves the topic, or which it makes a parent.</summary>

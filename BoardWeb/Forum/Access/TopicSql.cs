@@ -11,6 +11,8 @@ namespace Connect.BoardWeb.Forum.Access;
 /// <param name="hasConversations">False if the server has no table of participants yet.</param>
 public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasConversations)
 {
+    private static readonly string WhileReported = $" AND {ReportedConversations.Counts("part")}";
+
     /// <summary>As <see cref="Topics.TopicTable.MergedHiddenFrom"/>.</summary>
     public Dictionary<Guid, bool> Merged { get; init; } = [];
 
@@ -122,7 +124,7 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
             ? $"""
                 EXISTS (SELECT 1 FROM participant part WHERE part.topic_id = seen.id AND part.present
                   AND part.account_id IN ({(viewer.Participant is null ? "NULL" : "@me")}, {AsModerator})
-                  AND {RowOrder.Participants.IsLatest("part")})
+                  AND {RowOrder.Participants.IsLatest("part")}{(viewer.IsModerator ? WhileReported : "")})
                 """
             : "FALSE";
 

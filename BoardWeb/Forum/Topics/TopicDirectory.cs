@@ -124,9 +124,11 @@ public sealed class TopicDirectory(
         }
         var rows = changes.ToLookup(c => c.Table);
         List<Guid> imported = [.. rows[CoreTables.ImportNote].Select(c => c.IdIn("topic_id"))];
+        var reported = await ReportedConversations.ChangedByAsync(database, changes, cancel);
         HashSet<Guid> changed =
         [
             .. imported,
+            .. reported,
             .. rows[CoreTables.Participant].Select(c => c.IdIn("topic_id")),
             .. rows[CoreTables.Decision].Select(c => c.IdIn("subject_id")),
             .. rows[CoreTables.Channel].Select(c => c.Id), // it can be the parent of a channel that came first
@@ -145,6 +147,7 @@ public sealed class TopicDirectory(
         changed.UnionWith(topics.Where(t => !Known.IsListed(t.Key) || t.Any(p => !p.IsLive || reviewed.Contains(p.Id))).Select(t => t.Key));
         // First, so that no list shows a post to those for whom its topic was closed before.
         await ReadAsync(changed);
+        reported.ForEach(topic => feed.Versions.Add(CoreTables.Participant, topic));
         var arrived = PostsOf(rows[CoreTables.Post]);
         HashSet<Guid> revised = [.. PostsOf(rows[CoreTables.PostRevision]), .. reviewed, .. relatives];
         var written = posts.FindAll(p => arrived.Contains(p.Id) || revised.Contains(p.Id) || !p.IsPublic);
@@ -200,7 +203,8 @@ public sealed class TopicDirectory(
 
         async Task ReadOfAsync(HashSet<Guid> accounts)
         {
-            await ReadAsync(Known.DependingOn(accounts));
+            var reported = await database.ReadAsync(c => ReportedConversations.DependingOn(c, accounts), cancel);
+            await ReadAsync(Known.DependingOn(accounts).Union(reported));
             await Posts.ReadAsync(Posts.By(accounts), cancel);
         }
     }

@@ -194,7 +194,7 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
                 : connection.Query<(byte[] Topic, byte[] Account)>(
                     $"""
                     SELECT p.topic_id, p.account_id FROM participant p WHERE p.topic_id IN @topics AND p.present
-                      AND {RowOrder.Participants.IsLatest("p")}
+                      AND {RowOrder.Participants.IsLatest("p")} AND {ReportedConversations.Counts("p")}
                     """,
                     new { topics }
                 )

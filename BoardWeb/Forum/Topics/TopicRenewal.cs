@@ -102,7 +102,9 @@ public sealed class TopicRenewal(BoardDatabase database, ChangeFeed feed, TopicD
     /// <summary>The topics with a row that can take readers away, and those of the latest posts. The latest change is first.</summary>
     private List<Guid> Urgent(DbConnection connection)
     {
-        var left = feed.Has(CoreTables.Participant) ? "UNION ALL SELECT topic_id, id FROM participant WHERE NOT present" : "";
+        var left = feed.Has(CoreTables.Participant)
+            ? $"UNION ALL SELECT topic_id, id FROM participant WHERE NOT present OR account_id = X'{Conversations.Moderators:N}'"
+            : "";
         var topics = connection.Query<byte[]>(
             $"""
             SELECT topic_id FROM (

@@ -315,8 +315,8 @@ public sealed class TopicTable
                 .Min(place => (Guid?)place.Topic);
     }
 
-    /// <summary>The private conversations of a reader, latest activity first. Moderators also get those that were reported to
-    /// them.</summary>
+    /// <summary>The private conversations of a reader, latest activity first. Moderators also get those that are addressed to
+    /// them, or have an open report.</summary>
     /// <param name="before">As in <see cref="Recent(Viewer, Guid?, int)"/>.</param>
     public List<TopicPlace> ConversationsOf(Viewer viewer, Guid? before, int limit)
     {

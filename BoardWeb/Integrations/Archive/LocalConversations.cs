@@ -1,7 +1,9 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Moderation;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Archive;
@@ -15,8 +17,9 @@ internal static class LocalConversations
     /// <summary>Those of the rows that are about such a conversation or message.</summary>
     public static List<ImportedRow> RowsIn(DbConnection connection, List<ImportedRow> rows)
     {
+        var reported = PostsOfReports(connection, rows);
         var byPlace = rows.Where(row => row.Table.Place.Kind is PlaceKind.Topic or PlaceKind.Post or PlaceKind.Subject)
-            .ToLookup(row => row.IdIn(row.Table.Place.Column!));
+            .ToLookup(row => reported.GetValueOrDefault(row.IdIn(row.Table.Place.Column!), row.IdIn(row.Table.Place.Column!)));
         var places = byPlace.Select(same => same.Key).ToList();
         var posts = StoredRows.OfPosts(connection, places);
         var talks = StoredRows
@@ -27,5 +30,12 @@ internal static class LocalConversations
         return [.. talks.Values.Where(IsLocal).Concat(messages).SelectMany(place => byPlace[place.Id]).Distinct()];
 
         static bool IsLocal(StoredRow row) => row.Origin != ImportedRow.Origin;
+    }
+
+    /// <summary>By report. A decision that opens one again would let the moderators into its conversation.</summary>
+    private static Dictionary<Guid, Guid> PostsOfReports(DbConnection connection, List<ImportedRow> rows)
+    {
+        var decisions = rows.Where(row => row.Table == CoreTables.Decision && row["property"] is DecisionProperty.Handled);
+        return Reports.PostsOf(connection, [.. decisions.Select(row => row.IdIn("subject_id"))]);
     }
 }

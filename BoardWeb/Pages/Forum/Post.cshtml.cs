@@ -129,8 +129,13 @@ public sealed class PostModel(
             : await PostedAsync(FormPlace.OfEdit(id), Post.Address, result.Posted.Write, cancel);
     }
 
-    public async Task<IActionResult> OnPostDeleteAsync(Guid id, [FromServices] PostDeletion deletion, CancellationToken cancel) =>
-        await LoadAsync(id, cancel) ? Written(Post.Address, await deletion.DeleteAsync(User, Post, Reason)) : NotFound();
+    public async Task<IActionResult> OnPostDeleteAsync(Guid id, [FromServices] PostDeletion deletion, CancellationToken cancel)
+    {
+        if (!await LoadAsync(id, cancel))
+            return NotFound();
+        var outcome = await deletion.DeleteAsync(User, Post, Reason);
+        return Written(await QueueUnlessShownAsync(Post, Post.Address, cancel), outcome);
+    }
 
     public async Task<IActionResult> OnPostRestoreAsync(Guid id, [FromServices] PostDeletion deletion, CancellationToken cancel) =>
         await LoadAsync(id, cancel) ? Written(Post.Address, await deletion.RestoreAsync(User, Post, AllowMoreReaders, cancel)) : NotFound();

@@ -17,12 +17,15 @@ public sealed class EraseModel(PostReader posts, PostErasure erasure) : BoardPag
     [BindProperty]
     public string? Reason { get; set; }
 
-    public async Task<IActionResult> OnPostAsync()
+    public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
         if (Plan is null)
             return LocalRedirect(Here);
         AddError(nameof(Reason), PostErasure.ReasonFault(Reason));
-        return ModelState.IsValid ? Written(Here, await erasure.EraseAsync(Post, Plan, User, Reason!)) : FormWithErrors();
+        if (!ModelState.IsValid)
+            return FormWithErrors();
+        var outcome = await erasure.EraseAsync(Post, Plan, User, Reason!);
+        return Written(await QueueUnlessShownAsync(Post, Here, cancel), outcome);
     }
 
     protected override async Task<bool> FindAsync(CancellationToken cancel)

@@ -44,11 +44,11 @@ public sealed class Inbox(TopicDirectory directory, TopicReader topics, IgnoredP
         var ignored = await ignoring.OfAsync(viewer.Account, cancel);
         return ignored.IsEmpty
             ? []
-            : [.. (await history.OfAsync(conversations, cancel)).Where(c => IsUnwanted(c.Value)).Select(c => c.Key)];
+            : [.. (await history.OfAsync(conversations, cancel)).Where(c => IsUnwanted(c.Key, c.Value)).Select(c => c.Key)];
 
-        bool IsUnwanted(List<Participation> people)
+        bool IsUnwanted(Guid topic, List<Participation> people)
         {
-            if (viewer.May(Right.ReadMessagesToStaff) && people.Exists(p => p.Person == Conversations.Moderators))
+            if (viewer.May(Right.ReadMessagesToStaff) && directory.Known.PeopleOf(topic).Contains(Conversations.Moderators))
                 return false;
             // A group that the reader was in before stays, because the others in it are not ignored.
             var mine = people.Find(p => p.Person == viewer.Account);
