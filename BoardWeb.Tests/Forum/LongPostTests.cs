@@ -64,6 +64,7 @@ public sealed class LongPostTests(MariaDbStage ring)
     {
         using var admin = ring.Admin(ring.A);
         var post = await PostAsync(admin, await ring.TopicAsync(), "text0");
+        (await admin.PutAsync($"/api/v1/posts/{post}/shared", null)).EnsureSuccessStatusCode();
         for (var i = 1; i <= 5; i++)
             (await admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = $"text{i}" })).EnsureSuccessStatusCode();
         using var reader = new PlainBrowser(ring.A.Url);

@@ -148,6 +148,7 @@ public sealed class GroupTests(MariaDbStage ring, MySqlStage mysql)
         var slug = await ring.ChannelWithAsync($"'parent':'{await ring.ChannelWithAsync(Only(group))}'");
         var topic = await ring.TopicInAsync(slug);
         var post = (await ring.AdminAsync($"POST topics/{topic}/posts", "{'body':'first'}"))["id"];
+        await ring.AdminAsync($"PUT posts/{post}/shared", "{}");
         await EditAsync("unseen");
         await ring.ChangeAsync(group, "add", ann);
         await EditAsync("seen");

@@ -41,7 +41,7 @@ public sealed class RevisionTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(after.GetProperty("version").GetGuid(), (await GetAsync(other, post)).GetProperty("version").GetGuid());
         Assert.Equal(HttpStatusCode.Conflict, await EditAsync(author, post, "third", version: before.GetProperty("version").GetGuid()));
         Assert.Equal(HttpStatusCode.OK, await EditAsync(author, post, "third", version: after.GetProperty("version").GetGuid()));
-        var history = await other.GetFromJsonAsync<JsonElement>($"/api/v1/posts/{post}/revisions");
+        var history = await author.GetFromJsonAsync<JsonElement>($"/api/v1/posts/{post}/revisions");
         Assert.Equal(
             ["The **last** word", "third"],
             history.GetProperty("items").EnumerateArray().Select(r => r.GetProperty("body").GetString())

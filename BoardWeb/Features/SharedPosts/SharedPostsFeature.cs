@@ -17,6 +17,7 @@ internal sealed class SharedPostsFeature : Feature
     {
         services.AddSingleton(EditParents.Declaration);
         services.AddProjection<SharingDirectory>().AddProjection<SharedPostChecks>().AddJobs<SharedPostWatch>();
+        services.AddSingleton<ISharedPosts>(p => p.GetRequiredService<SharingDirectory>());
         services.AddSingleton<ICoauthors, Coauthors>().AddSingleton<IPostPart, SharingMarks>().AddSingleton<SharingWriter>();
         services.AddSingleton<EditTurns>().AddSingleton<WithdrawnEdits>().AddSingleton<LateTicks>().AddSingleton(ReplacedEdits.Notice);
         services.AddSingleton<ReplacedEdits>().AddSingleton<INoticeDetails>(p => p.GetRequiredService<ReplacedEdits>());

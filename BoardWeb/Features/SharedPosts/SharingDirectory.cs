@@ -11,7 +11,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.SharedPosts;
 
 /// <summary>Knows from memory which posts are shared. A moved post is a copy, so the latest decision on any of its copies counts.</summary>
-public sealed class SharingDirectory(BoardDatabase database, DecisionReader decisions, ChangeFeed feed) : IProjection
+public sealed class SharingDirectory(BoardDatabase database, DecisionReader decisions, ChangeFeed feed) : IProjection, ISharedPosts
 {
     /// <summary>The maximum number of moved posts whose copies are cached, about 200 bytes each.</summary>
     private const int MaxMoved = 20_000;
@@ -37,6 +37,12 @@ public sealed class SharingDirectory(BoardDatabase database, DecisionReader deci
     {
         await feed.CurrentAsync(cancel);
         return Shares(await DecisionOnAsync(post, cancel));
+    }
+
+    public async ValueTask<Guid?> SharedSinceAsync(PostView post, CancellationToken cancel)
+    {
+        await feed.RecentAsync(cancel);
+        return await DecisionOnAsync(post, cancel) is { } decision && Shares(decision) ? decision.Id : null;
     }
 
     /// <summary>As of the feed's last step; null if the post was never shared.</summary>

@@ -15,7 +15,14 @@ public sealed record HistoryStep(PostChange Change, string? Changes)
 }
 
 /// <summary>Reads the history of a post and compares its versions. Comparisons are kept, because texts never change.</summary>
-public sealed class PostHistory(PostReader posts, DecisionReader decisions, ReadAccess access, BoardDatabase database, ChangeFeed feed)
+public sealed class PostHistory(
+    PostReader posts,
+    DecisionReader decisions,
+    ReadAccess access,
+    BoardDatabase database,
+    ChangeFeed feed,
+    ISharedPosts shared
+)
 {
     /// <summary>The number of latest entries whose changes are shown at once. Comparing texts takes time.</summary>
     private const int OpenSteps = 3;
@@ -64,7 +71,7 @@ public sealed class PostHistory(PostReader posts, DecisionReader decisions, Read
                 && past.WasOpen(end, end)
                 && RowOrder.IsAfter(end, viewer.Account ?? Guid.AllBitsSet)
             );
-        return couldRead ? TextMerge.Of(original, post.Body, text, seen[start].IsHidden) : TextMerge.WithoutOriginal(post.Body, text);
+        return couldRead ? TextMerge.Of(original, post.Body, text, seen[start].IsTakenBack) : TextMerge.WithoutOriginal(post.Body, text);
     }
 
     /// <summary>As <see cref="ChangesAsync"/>, latest first. Each text is compared with the one before it that the user can see.</summary>
@@ -117,7 +124,8 @@ public sealed class PostHistory(PostReader posts, DecisionReader decisions, Read
         var parents = changes.Skip(1).Any(PostParents.MayBeTick)
             ? await database.ReadAsync(c => PostParents.OfTasks(c, feed, changes), cancel)
             : null;
-        return (changes, VersionAccess.Filter(post, changes, new(changes, parents), new(hidden, post.AuthorId), past, viewer), past);
+        var rule = new VersionAccess(post, viewer, past, await shared.SharedSinceAsync(post, cancel));
+        return (changes, rule.Filter(changes, new(changes, parents), new(hidden, post.AuthorId)), past);
     }
 
     private string Compare((Guid Id, string Text) before, (Guid Id, string Text) after)
