@@ -247,5 +247,6 @@ public sealed partial class ClosedBoardTests(AccessBoards boards) : IAsyncLifeti
         return http;
     }
 
-    private Task<string> CloseAsync(bool membersOnly = true) => _board.TextAsync("PATCH settings/entry", new { membersOnly });
+    private Task<string> CloseAsync(bool membersOnly = true) =>
+        _board.TextAsync("PATCH settings/entry", new { membersOnly, allowMoreReaders = true });
 }

@@ -34,7 +34,7 @@ public sealed class EarlierReasonTests(AccessBoards boards)
         );
         await board.CallAsync($"PATCH topics/{topic}", new { locked = true, reason = "hush-locked" });
         foreach (var id in new[] { topic, (Guid)split["topic"]! })
-            await board.CallAsync($"PATCH topics/{id}", new { audience = "everybody" });
+            await board.CallAsync($"PATCH topics/{id}", new { audience = "everybody", allowMoreReaders = true });
 
         var forStaff = await TextAsync(mona.Browser, $"/t/{topic}");
         Assert.Contains("hush-deleted", forStaff);

@@ -20,12 +20,49 @@ public sealed class EarlierVersionTests(AccessBoards boards)
         _reader = null!,
         _moderator = null!;
 
+    [Fact]
+    public async Task Words_that_an_edit_takes_out_are_only_for_the_author_and_moderators()
+    {
+        await BeginAsync();
+        var (topic, post) = await _board.TopicAsync("general", "alpha", _author.Token);
+        await EditAsync(post, "bravo", _author, reason: "delta");
+        await EditAsync(post, "charlie", _author);
+
+        Assert.Equal("charlie", await SeenAsync(post, _reader));
+        Assert.Equal("charlie", await SeenAsync(post, _reader with { Browser = _board.Browser() }));
+        foreach (var address in new[] { $"/t/{topic}", $"/p/{post}?from={post}" })
+            Assert.Equal("charlie", Found((await _reader.Browser.GoAsync(address)).DocumentElement.OuterHtml));
+        Assert.Equal("alpha bravo charlie delta", await SeenAsync(post, _author));
+        Assert.Equal("alpha bravo charlie delta", await SeenAsync(post, _moderator));
+        var history = (await _author.Browser.GoAsync($"/p/{post}")).QuerySelector($"#change-{post}")!;
+        Assert.Contains("hidden from other readers", history.TextContent);
+        Assert.Null(history.QuerySelector("form"));
+    }
+
+    [Fact]
+    public async Task Sharing_a_post_shows_only_the_versions_that_are_replaced_while_it_lasts()
+    {
+        await BeginAsync();
+        var (_, post) = await _board.TopicAsync("general", "alpha", _author.Token);
+        await EditAsync(post, "bravo", _author);
+        await ShareAsync(post);
+        await EditAsync(post, "charlie", _author);
+        Assert.Equal("bravo charlie", await SeenAsync(post, _reader));
+
+        await _board.CallAsync($"DELETE posts/{post}/shared", by: _author.Token);
+        Assert.Equal("charlie", await SeenAsync(post, _reader));
+        await EditAsync(post, "delta", _author);
+        await ShareAsync(post);
+        Assert.Equal("delta", await SeenAsync(post, _reader));
+    }
+
     [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Versions_before_the_edit_of_a_moderator_are_for_the_author_and_moderators(string engine)
     {
         await BeginAsync(engine);
         var (_, post) = await _board.TopicAsync("general", "alpha", _author.Token);
+        await ShareAsync(post);
         await EditAsync(post, "bravo", _author);
         Assert.Equal("alpha bravo", await SeenAsync(post, _reader));
         await EditAsync(post, "charlie", _moderator);
@@ -55,10 +92,11 @@ public sealed class EarlierVersionTests(AccessBoards boards)
     {
         await BeginAsync();
         var (topic, post) = await _board.TopicAsync("general", "- [ ] alpha", _moderator.Token);
+        await ShareAsync(post);
         await EditAsync(post, "- [x] alpha", _moderator);
         await _board.CallAsync($"PATCH topics/{topic}", new { audience = "moderators" });
         await EditAsync(post, "bravo", _moderator);
-        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody", allowMoreReaders = true });
 
         Assert.Equal("bravo", await SeenAsync(post, _reader));
     }
@@ -68,6 +106,7 @@ public sealed class EarlierVersionTests(AccessBoards boards)
     {
         await BeginAsync();
         var (_, post) = await _board.TopicAsync("general", "alpha", _author.Token);
+        await ShareAsync(post);
         await EditAsync(post, "- [x] bravo", _author);
         var ticks = Enumerable.Range(0, PostReader.MaxHistory).Select(i => i % 2 == 0 ? "- [ ] bravo" : "- [x] bravo").ToList();
         // The last edit pushes the first tick out of the history.
@@ -98,14 +137,19 @@ public sealed class EarlierVersionTests(AccessBoards boards)
             how == "conversation"
                 ? await _board.ConversationAsync(_author, "alpha", _moderator.Token)
                 : await _board.TopicAsync(slug, "alpha", _moderator.Token, audience: how == "topic" ? "moderators" : null);
+        if (how != "conversation")
+            await ShareAsync(post);
         if (how == "hidden topic")
             await _board.CallAsync($"PATCH topics/{topic}", new { hidden = true });
         await EditAsync(post, "bravo", _moderator, reason: "without alpha");
         await (
             how switch
             {
-                "channel" => _board.CallAsync($"PATCH channels/{slug}", new { audience = "members" }),
-                "named person" => _board.CallAsync($"PATCH channels/{slug}", new { people = new[] { _author.Name, _reader.Name } }),
+                "channel" => _board.CallAsync($"PATCH channels/{slug}", new { audience = "members", allowMoreReaders = true }),
+                "named person" => _board.CallAsync(
+                    $"PATCH channels/{slug}",
+                    new { people = new[] { _author.Name, _reader.Name }, allowMoreReaders = true }
+                ),
                 "conversation" => _board.CallAsync(
                     $"POST conversations/{topic}/people",
                     new { to = new[] { _reader.Name } },
@@ -118,6 +162,7 @@ public sealed class EarlierVersionTests(AccessBoards boards)
                         channel = "general",
                         audience = "everybody",
                         hidden = false,
+                        allowMoreReaders = true,
                     }
                 ),
             }
@@ -125,8 +170,10 @@ public sealed class EarlierVersionTests(AccessBoards boards)
         Assert.Equal("bravo", await SeenAsync(post, _reader));
         await EditAsync(post, "charlie", _moderator);
         await EditAsync(post, "delta", _moderator);
-        Assert.Equal("charlie delta", await SeenAsync(post, _reader));
-        Assert.Equal(slug == "general" ? "charlie delta" : "alpha bravo charlie delta", await SeenAsync(post, _author));
+        // A conversation has no shared posts.
+        Assert.Equal(how == "conversation" ? "delta" : "charlie delta", await SeenAsync(post, _reader));
+        var ofEarlierReader = slug == "general" ? "charlie delta" : "alpha bravo charlie delta";
+        Assert.Equal(how == "conversation" ? "delta" : ofEarlierReader, await SeenAsync(post, _author));
     }
 
     [Theory]
@@ -136,7 +183,15 @@ public sealed class EarlierVersionTests(AccessBoards boards)
         var board = await boards.OnAsync(engine);
         var person = await board.PersonAsync();
         var (topic, _) = await board.TopicAsync(await board.ChannelAsync("moderators"), "Hello", title: "For staff");
-        await board.CallAsync($"PATCH topics/{topic}", new { title = "For all", channel = "general" });
+        await board.CallAsync(
+            $"PATCH topics/{topic}",
+            new
+            {
+                title = "For all",
+                channel = "general",
+                allowMoreReaders = true,
+            }
+        );
         var post = await board.CallAsync($"POST topics/{topic}/posts", new { body = "Mine" }, person.Token);
         await board.CallAsync($"DELETE posts/{post["id"]}");
         await board.CallAsync($"PATCH topics/{topic}", new { title = "For staff again", hidden = true });
@@ -150,6 +205,7 @@ public sealed class EarlierVersionTests(AccessBoards boards)
     {
         await BeginAsync();
         var (home, post) = await _board.TopicAsync("general", "alpha", _author.Token);
+        await ShareAsync(post);
         var second = (await _board.CallAsync($"POST topics/{home}/move", new { title = "Second", channel = "general" }))["topic"];
         var copy = (Guid)(await _board.CallAsync($"GET posts/{post}"))["movedTo"]!;
         await EditAsync(copy, "bravo", _moderator);
@@ -165,6 +221,7 @@ public sealed class EarlierVersionTests(AccessBoards boards)
     {
         await BeginAsync(engine);
         var (_, post) = await _board.TopicAsync("general", "alpha", _author.Token);
+        await ShareAsync(post);
         var (second, current) = (await EditAsync(post, "bravo", _author), await EditAsync(post, "charlie", _author));
         Assert.Equal(HttpStatusCode.Conflict, await HideAsync(current, true, _author));
         Assert.Equal(HttpStatusCode.OK, await HideAsync(second, true, _moderator));
@@ -227,6 +284,8 @@ public sealed class EarlierVersionTests(AccessBoards boards)
             await _board.PersonAsync(Roles.Moderator)
         );
     }
+
+    private async Task ShareAsync(Guid post) => await _board.CallAsync($"PUT posts/{post}/shared");
 
     private async Task<Guid> EditAsync(Guid post, string body, Person by, string? reason = null) =>
         (Guid)(await _board.CallAsync($"PUT posts/{post}", new { body, reason }, by.Token))["version"]!;

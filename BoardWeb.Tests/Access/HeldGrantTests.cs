@@ -119,7 +119,7 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await A.CallAsync($"DELETE tokens/{stolen.Id}");
         await UseAsync($"PATCH channels/{named}", $$"""{"people":["Ann","{{friend.Name}}"],"allowMoreReaders":true}""");
         await UseAsync($"PATCH channels/{opened}", """{"audience":"members","allowMoreReaders":true}""");
-        await UseAsync($"PATCH topics/{topics[2]}", """{"channel":"general"}""");
+        await UseAsync($"PATCH topics/{topics[2]}", """{"channel":"general","allowMoreReaders":true}""");
         await UseAsync($"PATCH topics/{closed}", """{"channel":"staff"}""");
         await UseAsync($"PATCH groups/{group}/members", $$"""{"add":["{{friend.Name}}"]}""");
         await UseAsync($"PUT accounts/{banned.Id}/ban", "{}");
@@ -348,7 +348,7 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await A.CallAsync($"PATCH channels/{channel}", new { moderators = new { people = Array.Empty<string>() } });
         await A.CallAsync($"PATCH groups/{group}/owners", new { remove = them });
         await A.CallAsync($"DELETE conversations/{talk}/people", who: person.Program);
-        await B.CallAsync($"PATCH topics/{topic}", new { hidden = false }, person.Program);
+        await B.CallAsync($"PATCH topics/{topic}", new { hidden = false, allowMoreReaders = true }, person.Program);
         await B.CallAsync($"PATCH groups/{group}/members", new { add = ben }, person.Program);
         await B.CallAsync($"POST conversations/{talk}/people", new { to = ben }, person.Program);
 

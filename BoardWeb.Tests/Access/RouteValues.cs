@@ -177,7 +177,15 @@ internal sealed partial class RouteValues(AccessBoard board, Person person, Pers
     {
         var (group, slug) = (await GroupAsync("group", "group"), await board.ChannelAsync("moderators", title: title));
         await board.CallAsync($"PATCH groups/{group}/members", new { add = new[] { member.Id } });
-        await board.CallAsync($"PATCH channels/{slug}", new { audience = "people", groups = new[] { group } });
+        await board.CallAsync(
+            $"PATCH channels/{slug}",
+            new
+            {
+                audience = "people",
+                groups = new[] { group },
+                allowMoreReaders = true,
+            }
+        );
         if (!isSubchannel)
             return slug;
         var below = await board.ChannelAsync("everybody", title: title);

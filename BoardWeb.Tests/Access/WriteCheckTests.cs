@@ -116,9 +116,10 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
         var (topic, _) = await _board.TopicAsync("general", "Hello", audience: "members");
         var post = (await _board.CallAsync($"POST topics/{topic}/posts", new { body = "For members" }, ann.Token))["id"];
         await _board.CallAsync("POST decisions", new { action = "remove-authors", ids = new[] { post } });
-        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody", allowMoreReaders = true });
         Assert.True(await IsAskedAsync(mia, Decision(ann.Id, Removal.Property, "")));
-        await _board.CallAsync($"DELETE accounts/{ann.Id}/removal");
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, await _board.StatusAsync($"DELETE accounts/{ann.Id}/removal"));
+        await _board.CallAsync($"DELETE accounts/{ann.Id}/removal?allowMoreReaders=true");
     }
 
     [Fact]
@@ -138,9 +139,10 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
             ann.Token
         );
         await _board.CallAsync($"PUT accounts/{ann.Id}/removal", new { reason = "Spam" });
-        await _board.CallAsync($"PATCH channels/{channel}", new { audience = "everybody" });
+        await _board.CallAsync($"PATCH channels/{channel}", new { audience = "everybody", allowMoreReaders = true });
         Assert.True(await IsAskedAsync(mia, Decision(ann.Id, Removal.Property, "")));
-        await _board.CallAsync($"DELETE accounts/{ann.Id}/removal");
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, await _board.StatusAsync($"DELETE accounts/{ann.Id}/removal"));
+        await _board.CallAsync($"DELETE accounts/{ann.Id}/removal?allowMoreReaders=true");
     }
 
     [Fact]
@@ -153,7 +155,7 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
         await _board.Node.StepAsync();
         var post = (await _board.CallAsync($"POST topics/{topic}/posts", new { body = word }, ann.Token))["id"];
         await _board.CallAsync($"POST waiting/{post}/reject", new { reason = "Private" }, mia.Token);
-        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody", allowMoreReaders = true });
         await ada.Browser.GoAsync($"/admin/rewind?person={mia.Id}&since=2020-01-01T00:00");
         await ada.Browser.SendAsync("#rewind");
         Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);
@@ -238,7 +240,7 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
                 new { to = (await _board.TopicAsync("general", "Hi")).Topic, allowMoreReaders = true }
             );
         else
-            await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+            await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody", allowMoreReaders = true });
 
         var (page, form) = (how, isFile) switch
         {

@@ -45,7 +45,7 @@ public sealed class DocumentFileTests(AccessBoards boards)
         await PutAsync(withFile, ann.Token);
         await _board.CallAsync("PATCH settings/entry", new { membersOnly = true });
         var onClosedBoard = await ShowsAsync(_board.Node, address, token);
-        await _board.CallAsync("PATCH settings/entry", new { membersOnly = false });
+        await _board.CallAsync("PATCH settings/entry", new { membersOnly = false, allowMoreReaders = true });
         Assert.True(onClosedBoard);
         await _board.CallAsync($"PUT {Collection}", new { readers = "everybody" });
         Assert.True(await ShowsAsync(_board.Node, address, null));

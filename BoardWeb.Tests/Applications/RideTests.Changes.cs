@@ -135,7 +135,9 @@ public sealed partial class RideTests
         await JsonAsync(channel.Member.PutAsync($"{ride}/seat", null));
         await ring.StepAsync();
         Assert.Equal("2", (await guest.NextAsync("changes")).Data);
-        await JsonAsync(channel.Admin.PatchAsJsonAsync($"/api/v1/channels/{channel.Slug}", new { audience = "members" }));
+        await JsonAsync(
+            channel.Admin.PatchAsJsonAsync($"/api/v1/channels/{channel.Slug}", new { audience = "members", allowMoreReaders = true })
+        );
         await JsonAsync(channel.Admin.DeleteAsync(ride));
         await ring.StepAsync();
         Assert.Equal(["reload"], (await guest.EndAsync()).Select(item => item.EventType).Where(type => type != "ping"));
@@ -170,7 +172,7 @@ public sealed partial class RideTests
         var settings = $"/api/v1/channels/{channel.Slug}";
         await JsonAsync(channel.Admin.PatchAsJsonAsync(settings, new { audience = "moderators" }));
         Assert.All(await TextsAsync(ann.Api, 2), text => Assert.EndsWith($": first offered for {Shown(Day, 8)}", text));
-        await JsonAsync(channel.Admin.PatchAsJsonAsync(settings, new { audience = "members" }));
+        await JsonAsync(channel.Admin.PatchAsJsonAsync(settings, new { audience = "members", allowMoreReaders = true }));
         await JsonAsync(channel.Admin.DeleteAsync(ride));
         Assert.Equal($"A moderator removed your ride: {Shown(NextDay, 9)}", (await TextsAsync(driver.Api, 4))[0]);
     }

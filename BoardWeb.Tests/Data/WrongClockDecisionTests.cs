@@ -83,7 +83,7 @@ public sealed class WrongClockDecisionTests
             };
             var topic = (Guid)(await JsonAsync(first.PostAsJsonAsync("/api/v1/channels/general/topics", body), 201))["id"]!;
             other.Error = granting;
-            await JsonAsync(second.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { audience = "everybody" }));
+            await JsonAsync(second.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { audience = "everybody", allowMoreReaders = true }));
             string[] scopes = ["read"];
             var token = await JsonAsync(second.PostAsJsonAsync("/api/v1/tokens", new { label = "test", scopes }), 201);
             (one.Error, other.Error) = (revoking, default);
@@ -229,7 +229,7 @@ public sealed class WrongClockDecisionTests
         using var program = board.Node.Client((string)scoped["token"]!);
         Assert.Equal(HttpStatusCode.Unauthorized, (await program.GetAsync("/api/v1/channels")).StatusCode);
 
-        await JsonAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{secret["id"]}", new { audience = "everybody" }));
+        await JsonAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{secret["id"]}", new { audience = "everybody", allowMoreReaders = true }));
         Assert.DoesNotContain("quince", await sam.GetStringAsync($"/api/v1/posts/{post}/revisions"), StringComparison.Ordinal);
         Assert.Contains("quince", await admin.GetStringAsync($"/api/v1/posts/{post}/revisions"), StringComparison.Ordinal);
 
@@ -311,7 +311,7 @@ public sealed class WrongClockDecisionTests
         board.Node.Daemon.SchemaStep = BoardSchema.Steps.Count;
         await Wait.UntilAsync(async () => await CountAsync($"read_mark WHERE {IdNotes.IsUpgraded}") > 0, "the upgrade has ended");
         using var owner = board.Node.Client(stage.Token);
-        await JsonAsync(owner.PatchAsJsonAsync($"/api/v1/topics/{closed}", new { audience = "everybody" }));
+        await JsonAsync(owner.PatchAsJsonAsync($"/api/v1/topics/{closed}", new { audience = "everybody", allowMoreReaders = true }));
         await stage.StopAsync(board);
         using var next = (await stage.AddAsync("n1")).Node.Client();
         Assert.Equal(HttpStatusCode.OK, (await next.GetAsync($"/t/{closed}")).StatusCode);

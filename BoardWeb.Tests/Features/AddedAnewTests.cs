@@ -26,7 +26,7 @@ public sealed class AddedAnewTests(MariaDbStage mariaDb, MySqlStage mysql)
         var choice = (await AskAsync("Ban Ann?"))["poll"]!["choices"]![0]!["id"];
         await mona.CallAsync($"PUT posts/{post}/poll/vote", new { choices = new[] { $"{choice}" } });
         await AskAsync("Tea?");
-        await mona.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+        await mona.CallAsync($"PATCH topics/{topic}", new { audience = "everybody", allowMoreReaders = true });
 
         await AskAsync("Ban Ann?");
 

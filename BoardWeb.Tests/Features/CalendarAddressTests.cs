@@ -31,7 +31,8 @@ public sealed class CalendarAddressTests(AccessBoards boards) : IAsyncLifetime
         Assert.Contains(_title, await ReadAsync(_address));
     }
 
-    public async ValueTask DisposeAsync() => await _board.CallAsync("PATCH settings/entry", new { membersOnly = false });
+    public async ValueTask DisposeAsync() =>
+        await _board.CallAsync("PATCH settings/entry", new { membersOnly = false, allowMoreReaders = true });
 
     [Theory]
     [InlineData("revoked")]

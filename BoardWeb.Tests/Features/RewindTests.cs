@@ -262,7 +262,7 @@ public sealed class RewindTests(MariaDbStage ring)
         );
         await mona.CallAsync($"PUT posts/{post}/poll", new { question = "Mud?", choices = (string[])["Yes", "No"] });
         await mona.CallAsync($"PUT topics/{topic}/tags", new { tags = Array.Empty<string>() });
-        await mona.CallAsync($"PATCH channels/{slug}", new { audience = "everybody" });
+        await mona.CallAsync($"PATCH channels/{slug}", new { audience = "everybody", allowMoreReaders = true });
         await mona.CallAsync($"PATCH groups/{group}/members", new { add = new[] { sam.Id } });
         await mona.CallAsync("PUT words", new { word, effect = "refuse" });
         await mona.CallAsync($"PUT accounts/{sam.Id}/role", new { role = "administrator" });

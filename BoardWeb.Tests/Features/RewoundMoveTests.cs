@@ -102,7 +102,7 @@ public sealed class RewoundMoveTests(MariaDbStage ring)
     private async Task PlaceAsync(Guid topic)
     {
         var channel = await ring.ChannelWithAsync();
-        await ring.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{channel}'}}");
+        await ring.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{channel}','allowMoreReaders':true}}");
     }
 
     private async Task<HttpStatusCode> RewindAsync(TestAccount user, TestAccount person)

@@ -143,7 +143,7 @@ public sealed class TagTests(MariaDbStage ring, MySqlStage mysql)
         await Reader.AdminAsync(ring, $"PATCH topics/{topic}", new { audience = "moderators" });
         await Reader.AdminAsync(ring, $"PUT topics/{topic}/tags", new { tags = new[] { $"{_x}secret" } });
         await Reader.AdminAsync(ring, $"PATCH tags/{_x}secret", new { name = $"{_x}public" });
-        await Reader.AdminAsync(ring, $"PATCH topics/{topic}", new { audience = "everybody" });
+        await Reader.AdminAsync(ring, $"PATCH topics/{topic}", new { audience = "everybody", allowMoreReaders = true });
         await Reader.AdminAsync(ring, $"PATCH tags/{_x}public", new { name = $"{_x}last" });
 
         Assert.Equal($"{_x}last", (string?)(await ann.CallAsync($"GET tags/{_x}public"))["name"]);

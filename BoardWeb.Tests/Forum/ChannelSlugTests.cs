@@ -70,7 +70,7 @@ public sealed class ChannelSlugTests(MariaDbStage ring, MySqlStage mysql)
         await ada.CallAsync($"PATCH channels/{_old}", new { audience = "people", people = new[] { ada.Name } });
         await ada.CallAsync($"PATCH channels/{_old}", new { slug = _new });
         Assert.Contains(_new, await ListIdAsync(), StringComparison.Ordinal);
-        await ada.CallAsync($"PATCH channels/{_new}", new { audience = "everybody" });
+        await ada.CallAsync($"PATCH channels/{_new}", new { audience = "everybody", allowMoreReaders = true });
         await ada.CallAsync($"PATCH channels/{_new}", new { slug = $"x{_other}" });
         Assert.Contains(_new, await ListIdAsync(), StringComparison.Ordinal);
     }

@@ -246,7 +246,7 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
             Assert.Equal((path, HttpStatusCode.NotFound), (path, (await member.GetAsync(path)).Status));
 
         // A move to a public channel makes the topic public, and its files too.
-        await place.ChangeTopicAsync(new { channel = "general" });
+        await place.ChangeTopicAsync(new { channel = "general", allowMoreReaders = true });
         await Wait.UntilAsync(
             async () => (await member.GetAsync(place.File)).Status == HttpStatusCode.OK,
             "the file is public on the other node"
@@ -343,7 +343,7 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
     {
         await using var place = await Place.CreateAsync(StageOn.Of(engine, ring, mysql), "moderators");
         await place.FillAsync();
-        await place.ChangeTopicAsync(new { channel = "general" });
+        await place.ChangeTopicAsync(new { channel = "general", allowMoreReaders = true });
         var again = await place.UseFileAgainAsync();
         using var member = new Reader(place.Stage.A, null, place.Outsider.Token);
         var file = $"/api/v1/files/{place.File.Split('/')[2]}";
@@ -410,9 +410,9 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         await place.ChangeChannelAsync(new { deleted = true });
         Assert.Equal(HttpStatusCode.NotFound, (await place.Outsider.GetAsync(topic)).Status);
         Assert.Null((await admin.GoAsync($"{topic}/move")).QuerySelector($"option[value='{place.Channel}']"));
-        await place.ChangeChannelAsync(new { deleted = false });
+        await place.ChangeChannelAsync(new { deleted = false, allowMoreReaders = true });
         Assert.Equal(HttpStatusCode.OK, (await place.Outsider.GetAsync(topic)).Status);
-        await place.ChangeChannelAsync(new { people = new[] { names } });
+        await place.ChangeChannelAsync(new { people = new[] { names }, allowMoreReaders = true });
         Assert.Equal(HttpStatusCode.NotFound, (await place.Outsider.GetAsync(topic)).Status);
     }
 

@@ -179,7 +179,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
         var topic = await IdAsync($"/api/v1/channels/{slug}/topics", new { title = "Written in", body = "first" });
         var answer = At(await IdAsync($"/api/v1/topics/{topic}/posts", new { body = "second" }));
         await WaitForNewestAsync(slug, answer);
-        (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { channel = to })).EnsureSuccessStatusCode();
+        (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { channel = to, allowMoreReaders = true })).EnsureSuccessStatusCode();
         await WaitForNewestAsync(slug, null);
         await WaitForNewestAsync(to, answer);
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { hidden = true })).EnsureSuccessStatusCode();

@@ -27,7 +27,7 @@ public sealed class ChannelAccessTests(MariaDbStage ring)
         var slug = await ring.ChannelWithAsync($"'audience':'{ofChannel}'");
         var chosen = await ring.AdminAsync($"POST channels/{slug}/topics", $"{{'title':'Ours','body':'Ours','audience':'{ofTopic}'}}");
         var plain = await ring.TopicInAsync(slug);
-        await ring.AdminAsync($"PATCH channels/{slug}", "{'audience':'everybody'}");
+        await ring.AdminAsync($"PATCH channels/{slug}", "{'audience':'everybody','allowMoreReaders':true}");
         using var guest = ring.A.Client();
         var list = await guest.GetStringAsync($"/c/{slug}");
         Assert.Contains($"{plain}", list, StringComparison.Ordinal);
@@ -118,7 +118,7 @@ public sealed class ChannelAccessTests(MariaDbStage ring)
         // An administrator also gets the calls for moderators of other tests.
         Assert.Equal([("decision", own)], (await admin.NewsAsync()).Where(news => news.Item2 == own));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync($"/c/{shown}"));
-        await ring.AdminAsync($"PATCH channels/{open}", "{'deleted':false}");
+        await ring.AdminAsync($"PATCH channels/{open}", "{'deleted':false,'allowMoreReaders':true}");
         Assert.Equal(HttpStatusCode.OK, await StatusAsync($"/c/{shown}"));
 
         async Task<HttpStatusCode> StatusAsync(string page)

@@ -37,7 +37,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         var (aboutAnn, aboutBob) = (await ReportAsync(post), await ReportAsync(await bob.PostAsync(topic)));
 
         await _ann.CallAsync($"PATCH topics/{topic}", new { hidden = true });
-        await _ann.CallAsync($"PATCH topics/{topic}", new { hidden = false });
+        await _ann.CallAsync($"PATCH topics/{topic}", new { hidden = false, allowMoreReaders = true });
         foreach (var action in "hide show".Split(' '))
             await _ann.Api.ExpectAsync(200, "POST decisions", $"{{'action':'{action}','ids':['{topic}']}}");
         await _ann.CallAsync($"DELETE posts/{post}");
@@ -149,7 +149,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         var topic = await stage.TopicInAsync(await stage.ChannelWithAsync());
         var post = await bob.PostAsync(topic);
         var report = await ReportAsync(post);
-        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{_own}'}}");
+        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{_own}','allowMoreReaders':true}}");
 
         await _ann.CallAsync($"DELETE posts/{post}");
         await _ann.CallAsync($"PATCH topics/{topic}", new { hidden = true });
@@ -162,7 +162,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         using var bob = await Reader.NewAsync(stage);
         var topic = await stage.TopicInAsync(await stage.ChannelWithAsync());
         var report = await ReportAsync(await bob.PostAsync(topic));
-        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{_own}'}}");
+        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{_own}','allowMoreReaders':true}}");
         var split = await SplitAsync(topic, _own);
         Assert.Empty(await _ann.ItemsAsync("reports"));
 
@@ -182,10 +182,10 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         var post = (await stage.AdminAsync($"POST topics/{other}/posts", "{'body':'About Bob'}"))["id"];
         await _ann.CallAsync($"DELETE posts/{post}");
         await _ann.CallAsync($"PATCH topics/{hidden}", new { hidden = true });
-        await stage.AdminAsync($"PATCH channels/{_own}", $"{{'people':['{_ann.Name}','{bob.Name}']}}");
+        await stage.AdminAsync($"PATCH channels/{_own}", $"{{'people':['{_ann.Name}','{bob.Name}'],'allowMoreReaders':true}}");
         await _ann.Api.ExpectAsync(422, "POST decisions", $"{{'action':'show','ids':['{hidden}']}}");
         await _ann.Api.ExpectAsync(422, "POST decisions", $"{{'action':'restore','ids':['{post}']}}");
-        await _ann.Api.ExpectAsync(200, $"PATCH topics/{hidden}", "{'hidden':false}");
+        await _ann.Api.ExpectAsync(200, $"PATCH topics/{hidden}", "{'hidden':false,'allowMoreReaders':true}");
         await _ann.Api.ExpectAsync(200, $"POST posts/{post}/restore", "{}");
     }
 
@@ -211,7 +211,15 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         await _ann.CallAsync($"PATCH topics/{topic}", new { hidden = true });
         await _ann.Api.ExpectAsync(403, $"PATCH topics/{topic}", $"{{'channel':'{below}'}}");
         await _ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'move','ids':['{topic}'],'channel':'{below}',{Allow}}}");
-        await _ann.CallAsync($"PATCH topics/{topic}", new { channel = below, hidden = false });
+        await _ann.CallAsync(
+            $"PATCH topics/{topic}",
+            new
+            {
+                channel = below,
+                hidden = false,
+                allowMoreReaders = true,
+            }
+        );
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -261,7 +269,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         await stage.AdminAsync($"PATCH channels/{_own}", "{'audience':'members'}");
         var topic = await stage.TopicInAsync(_own);
         await stage.AdminAsync($"PATCH topics/{topic}", "{'hidden':true}");
-        await stage.AdminAsync($"PATCH channels/{_own}", "{'audience':'everybody'}");
+        await stage.AdminAsync($"PATCH channels/{_own}", "{'audience':'everybody','allowMoreReaders':true}");
 
         await _ann.Api.ExpectAsync(403, $"PATCH topics/{topic}", "{'hidden':false}");
         await _ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'show','ids':['{topic}'],{Allow}}}");
@@ -325,14 +333,14 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
             await _ann.CallAsync($"PATCH topics/{each}", new { channel = crew });
         }
         await stage.AdminAsync($"{method} topics/{topic}{path}", words);
-        await stage.AdminAsync($"PATCH channels/{crew}", "{'audience':'everybody'}");
+        await stage.AdminAsync($"PATCH channels/{crew}", "{'audience':'everybody','allowMoreReaders':true}");
 
         await _ann.Api.ExpectAsync(403, $"PATCH topics/{unchanged}", "{'hidden':false}");
         await _ann.Api.ExpectAsync(403, $"PATCH topics/{topic}", "{'hidden':false}");
         await _ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'show','ids':['{topic}'],{Allow}}}");
         await _ann.Api.ExpectAsync(403, $"POST topics/{topic}/move", $"{{'title':'Split','channel':'{_own}',{Allow}}}");
         Assert.Equal(HttpStatusCode.NotFound, await ForGuestsAsync(topic));
-        await stage.AdminAsync($"PATCH topics/{topic}", "{'hidden':false}");
+        await stage.AdminAsync($"PATCH topics/{topic}", "{'hidden':false,'allowMoreReaders':true}");
     }
 
     [Theory, InlineData("everybody", 200), InlineData("members", 403)]
@@ -340,7 +348,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
     {
         var topic = await stage.TopicInAsync(await stage.ChannelWithAsync($"'audience':'{audience}'"));
         await stage.AdminAsync($"PATCH topics/{topic}", "{'hidden':true}");
-        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{_own}'}}");
+        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{_own}','allowMoreReaders':true}}");
 
         await _ann.Api.ExpectAsync(status, "POST decisions", $"{{'action':'show','ids':['{topic}'],{Allow}}}");
     }
@@ -356,7 +364,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         var post = (await bob.CallAsync($"POST topics/{topic}/posts", new { body = word }))["id"];
         await stage.AdminAsync($"DELETE words?word={word}");
         await stage.AdminAsync($"POST waiting/{post}/reject", "{}");
-        await stage.AdminAsync($"PATCH channels/{_own}", "{'audience':'everybody'}");
+        await stage.AdminAsync($"PATCH channels/{_own}", "{'audience':'everybody','allowMoreReaders':true}");
         await _ann.Api.ExpectAsync(403, $"POST waiting/{post}/approve", "{}");
         await stage.AdminAsync($"POST waiting/{post}/approve", "{}");
     }
@@ -369,13 +377,13 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         await stage.AdminAsync($"PATCH topics/{topic}", "{'audience':'members'}");
         var post = await bob.PostAsync(topic);
         var deletion = await _ann.CallAsync("POST decisions", new { action = "delete", ids = new[] { post } });
-        await stage.AdminAsync($"PATCH topics/{topic}", "{'audience':'everybody'}");
+        await stage.AdminAsync($"PATCH topics/{topic}", "{'audience':'everybody','allowMoreReaders':true}");
 
-        await _ann.Api.ExpectAsync(403, $"POST posts/{post}/restore", "{}");
+        await _ann.Api.ExpectAsync(403, $"POST posts/{post}/restore?allowMoreReaders=true", "{}");
         await _ann.Api.ExpectAsync(403, "POST decisions/undo", $"{{'decisions':{deletion["decisions"]!.ToJsonString()},{Allow}}}");
         await _ann.CallAsync($"PATCH topics/{topic}", new { hidden = true });
         await _ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'restore','ids':['{post}'],{Allow}}}");
-        await stage.AdminAsync($"POST posts/{post}/restore", "{}");
+        await stage.AdminAsync($"POST posts/{post}/restore?allowMoreReaders=true", "{}");
     }
 
     [Theory, InlineData("refuse"), InlineData("wait")]

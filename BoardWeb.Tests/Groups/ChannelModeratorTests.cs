@@ -222,7 +222,7 @@ public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql
         var secret = await bob.PostAsync(topic, word);
         var merge = $"{{'to':'{await ring.TopicInAsync(own)}','allowMoreReaders':true}}";
         Assert.Contains("rejected", await admin.Api.ExpectAsync(422, $"POST topics/{topic}/move", merge));
-        await admin.CallAsync($"PATCH topics/{topic}", new { channel = own });
+        await admin.CallAsync($"PATCH topics/{topic}", new { channel = own, allowMoreReaders = true });
         var later = await bob.PostAsync(topic, $"{word} again");
         await ring.AdminAsync($"DELETE words?word={word}");
 
@@ -252,7 +252,15 @@ public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql
         await ann.Api.ExpectAsync(403, $"PATCH topics/{topic}", "{'hidden':false}");
         await ann.Api.ExpectAsync(422, "POST decisions", $"{{'action':'unlock','ids':['{topic}']}}");
         await ann.Api.ExpectAsync(403, $"POST topics/{topic}/move", $"{{'to':'{other}','allowMoreReaders':true}}");
-        await admin.CallAsync($"PATCH topics/{topic}", new { hidden = false, locked = false });
+        await admin.CallAsync(
+            $"PATCH topics/{topic}",
+            new
+            {
+                hidden = false,
+                locked = false,
+                allowMoreReaders = true,
+            }
+        );
         await ann.CallAsync($"PATCH topics/{topic}", new { locked = true });
         await ann.CallAsync($"PATCH topics/{topic}", new { locked = false });
     }

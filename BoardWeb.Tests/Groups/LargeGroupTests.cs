@@ -120,7 +120,15 @@ public sealed class LargeGroupTests
         var group = (Guid)(await board.CallAsync("POST groups", new { name }))["id"]!;
         await board.CallAsync($"PATCH groups/{group}/members", new { add = new[] { person.Id } });
         var (parent, slug) = (await board.ChannelAsync("moderators"), await board.ChannelAsync("everybody"));
-        await board.CallAsync($"PATCH channels/{parent}", new { audience = "people", groups = new[] { name } });
+        await board.CallAsync(
+            $"PATCH channels/{parent}",
+            new
+            {
+                audience = "people",
+                groups = new[] { name },
+                allowMoreReaders = true,
+            }
+        );
         await board.CallAsync($"PATCH channels/{slug}", new { parent, reply = new { audience = "people", groups = new[] { name } } });
         var (topic, _) = await board.TopicAsync(slug, $"Hello @{name}");
         return (person, group, ["/", $"/c/{slug}", "/notifications", "/channels", $"/t/{topic}", "/groups", $"/g/{group}"]);

@@ -21,12 +21,12 @@ public sealed class DeletedWhileRemovedTests(MariaDbStage ring)
         await ada.CallAsync($"PUT accounts/{sam.Id}/removal", new { });
         await ada.CallAsync($"PUT posts/{post}", new { body = "Secret" });
         await ada.CallAsync($"DELETE posts/{post}");
-        await ada.CallAsync($"DELETE accounts/{sam.Id}/removal");
+        await ada.CallAsync($"DELETE accounts/{sam.Id}/removal?allowMoreReaders=true");
         await ring.A.StepAsync();
 
         var history = await carl.CallAsync($"GET posts/{post}/revisions");
 
         Assert.DoesNotContain("Secret", history.ToJsonString(), StringComparison.Ordinal);
-        await carl.RefusedAsync(403, $"POST posts/{post}/restore", new { allowMoreReaders = true });
+        await carl.RefusedAsync(403, $"POST posts/{post}/restore?allowMoreReaders=true");
     }
 }

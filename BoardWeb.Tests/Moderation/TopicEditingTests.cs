@@ -153,7 +153,9 @@ public sealed class TopicEditingTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal([HttpStatusCode.OK, HttpStatusCode.OK], await StatusAsync());
 
         (await admin.PatchAsJsonAsync($"/api/v1/channels/{slug}", new { deleted = true, reason = "empty" })).EnsureSuccessStatusCode();
-        (await admin.PatchAsJsonAsync($"/api/v1/channels/{slug}", new { audience = "everybody" })).EnsureSuccessStatusCode();
+        (
+            await admin.PatchAsJsonAsync($"/api/v1/channels/{slug}", new { audience = "everybody", allowMoreReaders = true })
+        ).EnsureSuccessStatusCode();
         Assert.Equal([HttpStatusCode.NotFound, HttpStatusCode.NotFound], await StatusAsync());
         Assert.DoesNotContain(slug, await member.GetStringAsync("/api/v1/channels"), StringComparison.Ordinal);
         Assert.Equal(

@@ -147,7 +147,7 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
         await AssertAsync(shown: title, gone: text);
         await ChangeAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { hidden = true }));
         await AssertAsync(shown: "", gone: title);
-        await ChangeAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { hidden = false }));
+        await ChangeAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { hidden = false, allowMoreReaders = true }));
         await AssertAsync(shown: title, gone: text);
         await ChangeAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { audience = "moderators" }));
         await AssertAsync(shown: "", gone: title);

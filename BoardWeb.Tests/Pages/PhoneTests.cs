@@ -174,7 +174,7 @@ public sealed class PhoneTests(AccessBoards boards, PhoneTests.Browsers browsers
         Assert.Empty(besideInner);
         await _board.CallAsync("PATCH settings/entry", new { membersOnly = true });
         var onClosedBoard = await KeptAsync(_ann, lists);
-        await _board.CallAsync("PATCH settings/entry", new { membersOnly = false });
+        await _board.CallAsync("PATCH settings/entry", new { membersOnly = false, allowMoreReaders = true });
         Assert.Empty(onClosedBoard);
         Assert.Equal(lists, await KeptAsync(_ann, lists));
         await HoldingAsync(() => _board.TopicAsync(_slug, "A heldword", _ann.Token));

@@ -90,7 +90,17 @@ public sealed class SharedListTests(MariaDbStage ring)
         await ChangeAsync(admin.PutAsJsonAsync($"/api/v1/topics/{hidden}/tags", new { tags = (string[])[slug] }));
         await AssertOwnAsync(ann);
         people = [ben.Name];
-        await ChangeAsync(admin.PatchAsJsonAsync($"/api/v1/channels/{slug}", new { audience = "people", people }));
+        await ChangeAsync(
+            admin.PatchAsJsonAsync(
+                $"/api/v1/channels/{slug}",
+                new
+                {
+                    audience = "people",
+                    people,
+                    allowMoreReaders = true,
+                }
+            )
+        );
         await AssertOwnAsync(ben);
 
         await ann.Browser.GoAsync("/c/general");

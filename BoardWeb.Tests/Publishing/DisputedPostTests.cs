@@ -249,9 +249,17 @@ public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) 
         Assert.DoesNotContain(_word, (await A.CallAsync("GET waiting")).ToJsonString());
     }
 
-    private static object In(string channel) => new { channel };
+    private static object In(string channel) => new { channel, allowMoreReaders = true };
 
-    private static object For(string audience, params string[] people) => people is [] ? new { audience } : new { audience, people };
+    private static object For(string audience, params string[] people) =>
+        people is []
+            ? new { audience, allowMoreReaders = true }
+            : new
+            {
+                audience,
+                people,
+                allowMoreReaders = true,
+            };
 
     /// <summary>Afterwards the post is in its first topic, which is public again.</summary>
     private async Task DisputeAsync()

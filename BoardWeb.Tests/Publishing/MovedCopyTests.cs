@@ -303,13 +303,13 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     {
         var parent = await A.ChannelAsync();
         var channel = await A.ChannelAsync(parent);
-        await A.CallAsync($"PATCH topics/{_from}", new { channel });
+        await A.CallAsync($"PATCH topics/{_from}", new { channel, allowMoreReaders = true });
         await _sides.HealAsync();
         await A.CallAsync($"PATCH channels/{parent}", new { audience = "moderators" });
         await B.MoveAsync(_from, _to, _post);
         await _sides.HealAsync();
         await A.CallAsync($"PATCH channels/{channel}", new { parent = Sides.Staff });
-        await A.CallAsync($"PATCH channels/{parent}", new { audience = "everybody" });
+        await A.CallAsync($"PATCH channels/{parent}", new { audience = "everybody", allowMoreReaders = true });
         await _sides.HealAsync();
         Assert.Empty(await B.FindAsync(_word, _sides.Member, _from, _to));
         await AssertOnlyInAsync(_from, _sides.Administrator);
@@ -362,7 +362,7 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     {
         await A.MoveAsync(_from, _to, _post);
         await A.CallAsync($"PATCH topics/{_from}", new { hidden = true });
-        await A.CallAsync($"PATCH topics/{_from}", new { hidden = false });
+        await A.CallAsync($"PATCH topics/{_from}", new { hidden = false, allowMoreReaders = true });
         Assert.Equal([_from], await A.FindAsync("First", _sides.Guest, _from));
     }
 
@@ -466,7 +466,7 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
 
         var copy = await A.IdAsync(_post);
         await A.CallAsync($"PUT posts/{copy}", new { body = "Without the note" });
-        await A.CallAsync($"PATCH topics/{split}", new { audience = "everybody" });
+        await A.CallAsync($"PATCH topics/{split}", new { audience = "everybody", allowMoreReaders = true });
         var export = await ExportAsync(A, _sides.Author);
         Assert.DoesNotContain($"note {_word}", export);
         Assert.DoesNotContain("\"Split\"", export);

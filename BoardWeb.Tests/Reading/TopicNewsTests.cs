@@ -37,7 +37,7 @@ public sealed class TopicNewsTests
         await AssertAsync("the block has ended", (NotificationKind.Topic, topic));
         await Reader.AdminAsync(stage, $"PATCH topics/{topic}", new { audience = "moderators" });
         await AssertAsync("the topic is closed");
-        await Reader.AdminAsync(stage, $"PATCH topics/{topic}", new { audience = "everybody" });
+        await Reader.AdminAsync(stage, $"PATCH topics/{topic}", new { audience = "everybody", allowMoreReaders = true });
         await AssertAsync("the topic is open", (NotificationKind.Topic, topic));
         (await admin.DeleteAsync($"/api/v1/posts/{second}")).EnsureSuccessStatusCode();
         await AssertAsync("the post is deleted");

@@ -80,7 +80,7 @@ public sealed class RevisitTests(AccessBoards boards) : IAsyncLifetime
         var tag = await TagAsync(Topic);
         await _board.CallAsync("PATCH settings/entry", new { membersOnly = true });
         using var closed = await AskAsync(Topic, tag);
-        await _board.CallAsync("PATCH settings/entry", new { membersOnly = false });
+        await _board.CallAsync("PATCH settings/entry", new { membersOnly = false, allowMoreReaders = true });
         Assert.Equal(HttpStatusCode.Found, closed.StatusCode);
         Assert.Equal(HttpStatusCode.NotModified, (await AskAsync(Topic, tag)).StatusCode);
         await _board.CallAsync($"PATCH topics/{_topic}", new { hidden = true });

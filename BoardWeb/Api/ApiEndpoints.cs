@@ -77,7 +77,7 @@ public static class ApiEndpoints
             .Changes<PostChanged>(403, 404, 422)
             .WithSummary("Delete a post (its author and moderators)");
         api.MapPost("/posts/{id:guid}/restore", RestorePost)
-            .Changes<PostChanged>(403, 404)
+            .Changes<PostChanged>(403, 404, 422)
             .WithSummary("Restore a deleted post (moderators, and its author unless another user deleted it)");
         api.MapGet("/posts/{id:guid}/revisions", ListRevisions)
             .Returns<Listing<RevisionItem>>(403, 404)
@@ -238,8 +238,8 @@ public static class ApiEndpoints
     private static Task<IResult> DeletePost(Guid id, string? reason, ApiCall call, PostReader posts, PostDeletion deletion) =>
         ChangeAsync(id, call, posts, post => deletion.DeleteAsync(call.User, post, reason));
 
-    private static Task<IResult> RestorePost(Guid id, ApiCall call, PostReader posts, PostDeletion deletion) =>
-        ChangeAsync(id, call, posts, post => deletion.RestoreAsync(call.User, post, allowMoreReaders: true, call.Cancel));
+    private static Task<IResult> RestorePost(Guid id, bool? allowMoreReaders, ApiCall call, PostReader posts, PostDeletion deletion) =>
+        ChangeAsync(id, call, posts, post => deletion.RestoreAsync(call.User, post, allowMoreReaders == true, call.Cancel));
 
     private static async Task<IResult> ListRevisions(Guid id, ApiCall call, PostReader posts, PostHistory history)
     {

@@ -52,14 +52,11 @@ internal static class ChannelEndpoints
         };
         var wanted = new ChannelChanges(access, body.Title, body.Description, body.Place, body.Archived, body.Deleted, body.TimeZone)
         {
-            AsksAboutOpenGroups = body.AllowMoreReaders != true,
             Slug = body.Slug,
             Emoji = body.Emoji,
             Picture = body.Emoji is null ? null : "",
         };
-        // Calls that earlier releases have accepted need no confirmation.
-        var isAllowed = body.Moderators is null || body.AllowMoreReaders == true;
-        var outcome = await editing.ChangeAsync(call.User, channel, wanted, body.Reason, isAllowed, call.Cancel);
+        var outcome = await editing.ChangeAsync(call.User, channel, wanted, body.Reason, body.AllowMoreReaders == true, call.Cancel);
         return call.Done(outcome, null, result => new DecisionsMade(
             [.. outcome.Decided.SelectMany(FieldsOf).Distinct()],
             call.Node,

@@ -41,7 +41,7 @@ public sealed record ChannelCreated(Guid Id, string Slug, string Node, int Copie
 /// <param name="Reply">Who of its readers can reply.</param>
 /// <param name="TimeZone">The time zone of its rides, like <c>Europe/Berlin</c>; empty for none.</param>
 /// <param name="Moderators">Who moderates it and its subchannels.</param>
-/// <param name="AllowMoreReaders">Needed to add moderators, or to give the channel to a group that is open to join.</param>
+/// <param name="AllowMoreReaders">Needed for a change that gives the channel more readers or moderators.</param>
 /// <param name="Slug">A new slug. The former ones keep working, and no other channel can get them.</param>
 /// <param name="Emoji">One emoji, or empty for none. Both remove a picture.</param>
 public sealed record ChannelChangesBody(

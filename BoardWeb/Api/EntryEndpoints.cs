@@ -14,7 +14,14 @@ namespace Connect.BoardWeb.Api;
 /// <param name="Contact">How people who cannot sign in reach the administrators; empty for none.</param>
 /// <param name="SignUpQuestion">What people without an invitation must answer to sign up; empty for none.</param>
 /// <param name="SignUpAnswers">The right answers, separated by commas.</param>
-public sealed record EntrySettingsBody(bool? MembersOnly, string? Contact, string? SignUpQuestion, string? SignUpAnswers);
+/// <param name="AllowMoreReaders">Needed to open the board to guests.</param>
+public sealed record EntrySettingsBody(
+    bool? MembersOnly,
+    string? Contact,
+    string? SignUpQuestion,
+    string? SignUpAnswers,
+    bool? AllowMoreReaders = null
+);
 
 /// <summary>The settings for people who are not members yet, or who cannot sign in.</summary>
 public sealed record EntrySettingsItem(bool MembersOnly, string Contact, string SignUpQuestion, string SignUpAnswers);
@@ -69,7 +76,7 @@ internal static class EntryEndpoints
         var faults = wanted.Faults().DistinctBy(f => f.Field);
         if (Invalid([.. faults.Select(f => (JsonNamingPolicy.CamelCase.ConvertName(f.Field), (string?)f.Fault))]) is { } invalid)
             return invalid;
-        using var consent = ActorScope.AllowMoreReaders();
+        using var consent = ActorScope.AllowMoreReaders(body.AllowMoreReaders == true);
         var answer = call.Decided(await decisions.SaveAsync(call.User, null, ChangesOf(current, wanted, writes)));
         await settings.ReadAsync(call.Cancel);
         return answer;

@@ -100,11 +100,18 @@ internal static class FileEndpoints
             ? Results.Ok(FileItem.Of(file, call.Names))
             : NoFile();
 
-    private static async Task<IResult> SetDeletedAsync(Guid id, string? reason, ApiCall call, VisibleFiles files, FileDeletion deletion)
+    private static async Task<IResult> SetDeletedAsync(
+        Guid id,
+        string? reason,
+        bool? allowMoreReaders,
+        ApiCall call,
+        VisibleFiles files,
+        FileDeletion deletion
+    )
     {
         if (await files.FindAsync(id, call.User, call.Cancel) is not { } file || !FilePermissions.MaySeeDetails(file, call.User))
             return NoFile();
-        using var consent = ActorScope.AllowMoreReaders();
+        using var consent = ActorScope.AllowMoreReaders(allowMoreReaders == true);
         return call.Decided(await deletion.SetAsync(call.User, file, HttpMethods.IsDelete(call.Http.Request.Method), reason), file.Address);
     }
 

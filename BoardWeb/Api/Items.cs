@@ -210,6 +210,7 @@ public sealed record RevisionItem(Guid Id, string Kind, string By, DateTimeOffse
 /// <summary>Changes of a topic. Null or missing values stay unchanged.</summary>
 /// <param name="Channel">The slug of the new channel.</param>
 /// <param name="Audience"><c>everybody</c>, <c>members</c> or <c>moderators</c>. Nobody can see a topic without its channel.</param>
+/// <param name="AllowMoreReaders">Needed for a change that shows the topic to people who have not seen it.</param>
 public sealed record TopicChangesBody(
     string? Title,
     bool? Locked,
@@ -217,7 +218,8 @@ public sealed record TopicChangesBody(
     bool? Hidden,
     string? Channel,
     string? Reason,
-    string? Audience
+    string? Audience,
+    bool? AllowMoreReaders = null
 );
 
 /// <param name="Posts">The ids of the posts; null for all posts of the topic.</param>

@@ -91,7 +91,7 @@ internal static class ModerationEndpoints
         if (body.Channel is not null && to is null)
             return Invalid(("channel", "This channel does not exist."))!;
         var wanted = new TopicChanges(body.Title, body.Locked, body.Pinned, body.Hidden, to?.Id, Audiences.Named(body.Audience));
-        return call.Decided(await editing.ChangeAsync(call.User, topic, wanted, body.Reason, allowMoreReaders: true, call.Cancel));
+        return call.Decided(await editing.ChangeAsync(call.User, topic, wanted, body.Reason, body.AllowMoreReaders == true, call.Cancel));
     }
 
     private static async Task<IResult> MovePosts(

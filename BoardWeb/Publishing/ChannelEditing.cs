@@ -24,9 +24,6 @@ public sealed record ChannelChanges(
     string? TimeZone = null
 )
 {
-    /// <summary>For programs, which are asked no other question: one about a group that is open to join is not confirmed.</summary>
-    public bool AsksAboutOpenGroups { get; init; }
-
     /// <summary>The former slugs stay with the channel.</summary>
     public string? Slug { get; init; }
 
@@ -102,7 +99,7 @@ public sealed class ChannelEditing(
         if (rules.Parent != channel.Rules.Parent && !gate.ReachesAll)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["Subchannels.NeedsAllNodes"]);
         var (question, after) = await readers.OfChannelAsync(channel, rules, cancel);
-        if ((!allowMoreReaders || wanted.AsksAboutOpenGroups) && access.AboutOpenGroup(channel, after) is { } open)
+        if (!allowMoreReaders && access.AboutOpenGroup(channel, after) is { } open)
             return open;
         if (question is not null && !allowMoreReaders)
             return question;

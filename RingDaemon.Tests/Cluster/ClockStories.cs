@@ -97,7 +97,7 @@ public abstract class ClockStories(SteppedRing stepped) : IDisposable
         await NamedAsync("n2", "it is 3600 s ahead of n1 and n3");
         stepped.Clocks.Set("n2", TimeSpan.Zero);
 
-        await ChangeAsync("n2", HttpMethod.Patch, topic, new { audience = "everybody" });
+        await ChangeAsync("n2", HttpMethod.Patch, topic, new { audience = "everybody", allowMoreReaders = true });
         var token = await ChangeAsync("n2", HttpMethod.Post, "/api/v1/tokens", new { label = "for a moment" });
         await AllAnswerAsync(HttpStatusCode.OK, page, null);
         await AllAnswerAsync(HttpStatusCode.OK, "/api/v1/tokens", (string)token["token"]!);

@@ -140,5 +140,7 @@ public sealed class DrawingHistoryTests(MariaDbStage ring)
         (await board.EditAsync(board.Admin, edits)).EnsureSuccessStatusCode();
 
     private static async Task ChooseAsync(TestDrawing drawing, string audience) =>
-        (await drawing.Admin.PatchAsJsonAsync($"/api/v1/topics/{drawing.Topic}", new { audience })).EnsureSuccessStatusCode();
+        (
+            await drawing.Admin.PatchAsJsonAsync($"/api/v1/topics/{drawing.Topic}", new { audience, allowMoreReaders = true })
+        ).EnsureSuccessStatusCode();
 }

@@ -617,7 +617,9 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         var (hidden, _) = await OpenAsync("Hidden", "nobody sees this");
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{hidden}", new { hidden = true })).EnsureSuccessStatusCode();
         var (gone, _) = await OpenAsync("Gone", "moved away");
-        (await admin.PatchAsJsonAsync($"/api/v1/topics/{gone}", new { channel = "general" })).EnsureSuccessStatusCode();
+        (
+            await admin.PatchAsJsonAsync($"/api/v1/topics/{gone}", new { channel = "general", allowMoreReaders = true })
+        ).EnsureSuccessStatusCode();
         var come = await stage.TopicAsync("Come", "moved here");
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{come}", new { channel = slug })).EnsureSuccessStatusCode();
         for (var i = 0; i < 205; i++)

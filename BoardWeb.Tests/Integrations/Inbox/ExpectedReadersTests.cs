@@ -55,11 +55,19 @@ public sealed class ExpectedReadersTests(AccessBoards boards)
         var to = change == "post is moved" ? (await board.TopicAsync("general", "Coffee?")).Topic : topic;
         (string Call, object Body) request = change switch
         {
-            "topic is moved" => ($"PATCH topics/{topic}", new { channel = "general" }),
+            "topic is moved" => ($"PATCH topics/{topic}", new { channel = "general", allowMoreReaders = true }),
             "post is moved" => ($"POST topics/{topic}/move", new { to, allowMoreReaders = true }),
-            "parent is opened" => ($"PATCH channels/{parent}", new { audience = "members" }),
+            "parent is opened" => ($"PATCH channels/{parent}", new { audience = "members", allowMoreReaders = true }),
             "channel leaves its parent" => ($"PATCH channels/{slug}", new { parent = "", allowMoreReaders = true }),
-            "person is named" => ($"PATCH channels/{parent}", new { people = ben, groups = new[] { group } }),
+            "person is named" => (
+                $"PATCH channels/{parent}",
+                new
+                {
+                    people = ben,
+                    groups = new[] { group },
+                    allowMoreReaders = true,
+                }
+            ),
             "group gets a member" => ($"PATCH groups/{group}/members", new { add = ben }),
             _ => ($"PATCH groups/{group}", new { joining = "open", allowMoreReaders = true }),
         };
@@ -72,12 +80,16 @@ public sealed class ExpectedReadersTests(AccessBoards boards)
         var board = await boards.OnAsync();
         var (mia, slug) = (await Correspondent.OnAsync(board, Roles.Moderator), await board.ChannelAsync("members"));
         var (topic, _) = await board.TopicAsync(slug, $"{mia.Mention} Tea?", audience: "moderators");
-        await AddsReadersAsync(mia, topic, () => board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" }));
+        await AddsReadersAsync(mia, topic, () =>
+            board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody", allowMoreReaders = true })
+        );
         await mia.MentionAsync(topic);
-        await AddsReadersAsync(mia, topic, () => board.CallAsync($"PATCH channels/{slug}", new { audience = "everybody" }));
+        await AddsReadersAsync(mia, topic, () =>
+            board.CallAsync($"PATCH channels/{slug}", new { audience = "everybody", allowMoreReaders = true })
+        );
         await board.CallAsync($"PATCH topics/{topic}", new { hidden = true });
         await mia.MentionAsync(topic);
-        await board.CallAsync($"PATCH topics/{topic}", new { hidden = false });
+        await board.CallAsync($"PATCH topics/{topic}", new { hidden = false, allowMoreReaders = true });
         await ReturnsAsync(mia, await mia.ReceiveAsync(), topic);
         await board.CallAsync($"PUT accounts/{mia.Person.Id}/role", new { role = Roles.Member });
     }
@@ -152,10 +164,10 @@ public sealed class ExpectedReadersTests(AccessBoards boards)
         var members = await board.ChannelAsync("members");
         var (topic, _) = await board.TopicAsync(members, $"{ann.Mention} Tea?");
         var mail = await ann.ReceiveAsync();
-        await board.CallAsync($"PATCH topics/{topic}", new { channel = "general" });
+        await board.CallAsync($"PATCH topics/{topic}", new { channel = "general", allowMoreReaders = true });
         foreach (var channel in new[] { await board.ChannelAsync("people", [ann.Person.Name]), members })
         {
-            await board.CallAsync($"PATCH topics/{topic}", new { channel });
+            await board.CallAsync($"PATCH topics/{topic}", new { channel, allowMoreReaders = true });
             Assert.Equal(topic, (await ann.ReplyAsync(mail, $"Yes, in {channel}.")).Topic);
         }
     }

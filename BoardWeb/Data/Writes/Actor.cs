@@ -90,7 +90,7 @@ public sealed class ActorScope : IDisposable
         Named.Value ?? throw new InvalidOperationException("This write has no actor. Background work begins with Actor.OfJob.");
 
     /// <summary>Sets <see cref="Actor.AllowsMoreReaders"/> until the result is disposed. False changes nothing.</summary>
-    public static ActorScope? AllowMoreReaders(bool isAllowed = true) => isAllowed ? new(Current with { AllowsMoreReaders = true }) : null;
+    public static ActorScope? AllowMoreReaders(bool isAllowed) => isAllowed ? new(Current with { AllowsMoreReaders = true }) : null;
 
     /// <summary>Sets <see cref="Actor.Undoes"/> until the result is disposed.</summary>
     public static ActorScope Undo() => new(Current with { Undoes = true });

@@ -61,14 +61,23 @@ internal static class RemovalEndpoints
     private static Task<IResult> RemoveAsync(Guid id, RemovalBody body, ApiCall call, RemovalRules rules) =>
         SaveAsync(id, call, body.Reason, account => rules.RemoveAsync(call.User, account, body.Until, body.Reason, call.Cancel));
 
-    private static Task<IResult> RestoreAsync(Guid id, bool? keepBan, string? reason, ApiCall call, RemovalRules rules) =>
-        SaveAsync(id, call, reason, account => rules.RestoreAsync(call.User, account, keepBan == true, reason, call.Cancel));
+    private static async Task<IResult> RestoreAsync(
+        Guid id,
+        bool? keepBan,
+        string? reason,
+        bool? allowMoreReaders,
+        ApiCall call,
+        RemovalRules rules
+    )
+    {
+        using var consent = ActorScope.AllowMoreReaders(allowMoreReaders == true);
+        return await SaveAsync(id, call, reason, account => rules.RestoreAsync(call.User, account, keepBan == true, reason, call.Cancel));
+    }
 
     private static Task<IResult> SaveAsync(Guid id, ApiCall call, string? reason, Func<AccountView, Task<(Change[], Refusal?)>> plan) =>
         ModerationEndpoints.DecideAsync(id, call, async account =>
         {
             var (changes, refusal) = await plan(account);
-            using var consent = ActorScope.AllowMoreReaders();
             return refusal ?? await call.Http.RequestServices.GetRequiredService<DecisionWriter>().SaveAsync(call.User, reason, changes);
         });
 }

@@ -48,7 +48,9 @@ internal static class TagEndpoints
         api.MapGet("/tag-changes", ListChangesAsync)
             .Returns<Listing<TagChangeItem>>(403, 422)
             .WithSummary("List the renamed, merged and removed tags, latest first (moderators)");
-        api.MapDelete("/tag-changes/{id:guid}", UndoAsync).Changes<TagsSaved>(403, 404).WithSummary("Undo a change of a tag (moderators)");
+        api.MapDelete("/tag-changes/{id:guid}", UndoAsync)
+            .Changes<TagsSaved>(403, 404, 422)
+            .WithSummary("Undo a change of a tag (moderators)");
     }
 
     private static IResult NoTag() => Problem(404, T["Tags.NotFound"]);
@@ -135,8 +137,8 @@ internal static class TagEndpoints
     private static async Task<IResult> RemoveAsync(string name, string? reason, ApiCall call, TagModeration tags) =>
         Changed(await tags.RemoveAsync(call.User, name, reason, call.Cancel), call);
 
-    private static async Task<IResult> UndoAsync(Guid id, ApiCall call, TagModeration tags) =>
-        Saved(await Outcome.OfAsync(allowMoreReaders: true, () => tags.UndoAsync(call.User, id, call.Cancel)), call);
+    private static async Task<IResult> UndoAsync(Guid id, bool? allowMoreReaders, ApiCall call, TagModeration tags) =>
+        Saved(await Outcome.OfAsync(allowMoreReaders == true, () => tags.UndoAsync(call.User, id, call.Cancel)), call);
 
     private static async Task<IResult> ListChangesAsync(string? after, int? limit, ApiCall call, TagDirectory tags)
     {

@@ -9,7 +9,7 @@ public sealed record Outcome(WriteResult? Result, Refusal? Refusal)
     public IReadOnlyList<(string Property, string Value)> Decided { get; init; } = [];
 
     /// <summary>Runs writes that can add readers. What the writer refuses becomes the refusal.</summary>
-    /// <param name="allowMoreReaders">The user has confirmed the question, or uses a call that does not ask.</param>
+    /// <param name="allowMoreReaders">The user has confirmed the question.</param>
     public static async Task<Outcome> OfAsync(bool allowMoreReaders, Func<Task<Outcome>> write)
     {
         using var consent = ActorScope.AllowMoreReaders(allowMoreReaders);
