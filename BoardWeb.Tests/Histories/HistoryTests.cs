@@ -45,6 +45,24 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
         Assert.True(await new History(there, here, seed) { Actions = actions }.RunAsync() > 0);
     }
 
+    [Theory, Trait("Run", "all")]
+    [InlineData(31)]
+    [InlineData(33)]
+    public async Task Histories_of_reports_edits_and_secret_polls_agree_with_the_model(int seed)
+    {
+        var (there, here) = await schemas.OnAsync(mariaDb);
+        var actions = UserAction.All.Where(action =>
+            action.Name
+                is nameof(PostActions.StartConversation)
+                    or nameof(PostActions.Reply)
+                    or nameof(PostActions.Edit)
+                    or nameof(PostActions.Delete)
+            || action.Name is nameof(ModeratorActions.Report) or nameof(ModeratorActions.HandleReport)
+            || action.Name is nameof(PollActions.AddSecretPoll) or nameof(PollActions.VoteSecretly) or nameof(IdeaActions.ShareAndEditPost)
+        );
+        Assert.True(await new History(there, here, seed) { Actions = actions }.RunAsync() > 0);
+    }
+
     /// <summary><c>scripts/test --all histories</c> runs it.</summary>
     [Fact(Explicit = true), Trait("Part", "histories")]
     public async Task No_history_in_the_given_time_has_a_difference_or_a_leak()

@@ -87,10 +87,11 @@ internal sealed class Writers(Replica there, Replica here, Scene scene, List<str
             await Remote.CatchUpAsync();
             return [];
         }
-        scene.Model.NoteReaders();
         var rows = await TakeAsync(there, origin);
         // Its drafts need another key than those that the remote board writes.
         await there.ApplyAsync(await TakeAsync(here, OwnOrigin + 1));
+        await scene.Model.NoteReportsAsync(there);
+        scene.Model.NoteReaders();
         await Remote.StepAsync();
         return rows;
     }

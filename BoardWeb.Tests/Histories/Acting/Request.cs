@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Tests.Applications;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Tests.Histories.Acting;
 
@@ -38,7 +39,9 @@ internal sealed record Request(Attempt Attempt, string Route, Credential Sender,
 
     public HttpRequestMessage ToHttp()
     {
-        var message = new HttpRequestMessage(new(Method), Address) { Content = Content() };
+        // A call without a body has its consent in the address.
+        var address = Agrees && IsApi && Body == "" ? QueryHelpers.AddQueryString(Address, Consent, "true") : Address;
+        var message = new HttpRequestMessage(new(Method), address) { Content = Content() };
         foreach (var ticket in Fields["Upload-Ticket"])
             message.Headers.Add("Upload-Ticket", ticket);
         return message;

@@ -47,7 +47,7 @@ internal static class AttentionActions
             ("title", title),
             ("body", PostActions.Text(s, word))
         );
-        await PostActions.Opened(s, new(answer.Id, who) { Participants = { who }, IsReported = true }, title, word);
+        await PostActions.Opened(s, new(answer.Id, who) { Participants = { who } }, title, word);
     }
 
     [Action(2, After = nameof(PostActions.StartConversation))]

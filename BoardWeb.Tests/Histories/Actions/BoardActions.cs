@@ -56,7 +56,13 @@ internal static class BoardActions
     public static async Task ChangeChannelAudience(Scene s)
     {
         var (channel, (audience, people, names)) = (WithTopic(s), ChooseReaders(s));
-        await s.SendAsync(s.Administrator, $"PATCH /api/v1/channels/{channel.Slug}", ("audience", audience), ("people", names));
+        await s.SendAsync(
+            s.Administrator,
+            $"PATCH /api/v1/channels/{channel.Slug}",
+            ("audience", audience),
+            ("people", names),
+            ("allowMoreReaders", true)
+        );
         (channel.Audience, channel.People) = (audience, people);
     }
 

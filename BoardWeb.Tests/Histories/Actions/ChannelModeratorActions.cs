@@ -23,7 +23,7 @@ internal static class ChannelModeratorActions
     {
         var who = NamedModerator(s);
         var topic = s.Any<Topic>(t => t.IsModeratedBy(who));
-        await s.SendAsync(who, $"PATCH /api/v1/topics/{topic.Id}", ("hidden", !topic.IsHidden));
+        await s.SendAsync(who, $"PATCH /api/v1/topics/{topic.Id}", ("hidden", !topic.IsHidden), ("allowMoreReaders", true));
         topic.IsHidden = !topic.IsHidden;
     }
 

@@ -14,7 +14,7 @@ internal static class EntryActions
     {
         s.Changes("/", "/people", "/feed", "/signin", "/robots.txt", Settings);
         await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("membersOnly", true));
-        await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("membersOnly", false));
+        await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("membersOnly", false), ("allowMoreReaders", true));
     }
 
     [Action(1, Needs.Nothing)]

@@ -185,7 +185,7 @@ internal static class GroupActions
     }
 
     private static Task<Answer> Change(Scene s, Channel channel, params (string, object?)[] fields) =>
-        s.SendAsync(s.Administrator, $"PATCH /api/v1/channels/{channel.Slug}", fields);
+        s.SendAsync(s.Administrator, $"PATCH /api/v1/channels/{channel.Slug}", [.. fields, ("allowMoreReaders", true)]);
 
     private static Task<Answer> ChangeMembers(Scene s, FormattableString call, string how, params Person[] people)
     {

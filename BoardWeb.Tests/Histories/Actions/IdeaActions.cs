@@ -54,6 +54,7 @@ internal static class IdeaActions
     {
         var post = s.Any<Post>(p => p is { IsPublished: true, Topic.Channel: not null });
         await s.SendAsync(s.Moderator(), s.Either($"PUT /api/v1/posts/{post.Id}/shared", $"POST /p/{post.Id}/shared?shares=true"));
+        post.WasShared = true;
         var (who, word) = (s.Writer(p => post.Topic.IsOpenTo(p) && !p.Moderates && !post.Topic.IsModeratedBy(p)), s.Model.NewWord());
         await s.SendAsync(who, $"PUT /api/v1/posts/{post.Id}", ("body", PostActions.Text(s, word)));
         s.Model.AddVersion(post, (await s.GetAsync(who, $"/api/v1/posts/{post.Id}"))["version"], word);
@@ -69,6 +70,7 @@ internal static class IdeaActions
         const string Soup = "47f4c0bd0a02ced6";
         var post = s.Any<Post>(p => p is { IsPublished: true, Topic.Channel: not null });
         await s.SendAsync(s.Moderator(), $"PUT /api/v1/posts/{post.Id}/shared");
+        post.WasShared = true;
         var who = s.Writer(p => post.Topic.IsOpenTo(p) && !p.Moderates && !post.Topic.IsModeratedBy(p) && p != post.Author);
         var listed = await AddAsync("\n\n- [ ] soup");
         await s.SendAsync(s.Writer(post.Topic.IsOpenTo), $"POST /p/{post.Id}/task", ("task", Soup), ("done", true));

@@ -52,7 +52,6 @@ internal static class ModeratorActions
         var who = s.Writer(p => p != post.Author && post.Topic.IsOpenTo(p));
         s.Changes("/moderation", "/api/v1/reports");
         await s.SendAsync(who, s.Either($"POST /api/v1/posts/{post.Id}/reports", $"POST /p/{post.Id}/report"), ("reason", word));
-        post.Topic.IsReported = true;
         var (reportedIn, moves, at) = (post.Topic, post.FormerTopics.Count, Moments.Next());
         s.Model.Allow(word, p => p.Moderates || (p != post.Author && Handles(p)));
         s.Model.NoteReport();
@@ -170,7 +169,7 @@ internal static class ModeratorActions
     internal static bool CanMove(Post post) => post is { IsPublished: true, Topic: { Channel: not null, IsHeld: false } };
 
     private static Task<Answer> Change(Scene s, Topic topic, string field, object value) =>
-        s.SendAsync(s.Moderator(), $"PATCH /api/v1/topics/{topic.Id}", (field, value));
+        s.SendAsync(s.Moderator(), $"PATCH /api/v1/topics/{topic.Id}", (field, value), ("allowMoreReaders", true));
 
     /// <returns>True if it was rejected.</returns>
     private static async Task<bool> Review(Scene s, string id)

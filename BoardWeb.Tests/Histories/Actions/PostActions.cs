@@ -120,7 +120,7 @@ internal static class PostActions
     public static async Task Restore(Scene s)
     {
         var post = s.Any<Post>(p => p.IsDeleted && !p.IsErased);
-        var call = s.Either($"POST /api/v1/posts/{post.Id}/restore", $"POST /p/{post.Id}?handler=restore");
+        var call = s.Either($"POST /api/v1/posts/{post.Id}/restore?allowMoreReaders=true", $"POST /p/{post.Id}?handler=restore");
         await s.SendAsync(AuthorOrModerator(s, post), call);
         post.IsDeleted = false;
     }
@@ -189,7 +189,10 @@ internal static class PostActions
     public static async Task RestoreFile(Scene s)
     {
         var file = s.Any<Item>(item => item is { Kind: "file", IsRemoved: true });
-        await s.SendAsync(s.Moderator(), s.Either($"POST /api/v1/files/{file.Id}/restore", $"POST /f/{file.Id}?handler=restore"));
+        await s.SendAsync(
+            s.Moderator(),
+            s.Either($"POST /api/v1/files/{file.Id}/restore?allowMoreReaders=true", $"POST /f/{file.Id}?handler=restore")
+        );
         file.IsRemoved = false;
     }
 

@@ -40,7 +40,7 @@ internal static class RemovalActions
         var who = Spammer(s, isRemoved: true);
         await s.SendAsync(
             s.Moderator(),
-            s.Either($"DELETE /api/v1/accounts/{who.Id}/removal", $"POST /u/{who.Id}/removal?handler=restore")
+            s.Either($"DELETE /api/v1/accounts/{who.Id}/removal?allowMoreReaders=true", $"POST /u/{who.Id}/removal?handler=restore")
         );
         who.IsBanned = who.IsRemoved = false;
     }
@@ -95,7 +95,7 @@ internal static class RemovalActions
         post.Topic.IsHidden = true;
         if (s.Chance())
         {
-            await s.SendAsync(s.Administrator, $"POST /api/v1/posts/{post.Id}/restore");
+            await s.SendAsync(s.Administrator, $"POST /api/v1/posts/{post.Id}/restore?allowMoreReaders=true");
             post.IsDeleted = false;
         }
         var preview = await s.GetAsync(s.Administrator, $"/admin/rewind?person={who.Id}&since=2000-01-01");

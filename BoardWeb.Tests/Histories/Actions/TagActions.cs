@@ -67,7 +67,7 @@ internal static class TagActions
     {
         var (change, who) = (s.Touch(s.OneOf<Renaming>([.. s.All<Renaming>(r => !r.IsUndone).TakeLast(1)])), s.Moderator());
         var id = (await s.GetAsync(who, "/api/v1/tag-changes")).Find("\"id\":\"([^\"]+)");
-        await s.SendAsync(who, s.Either($"DELETE /api/v1/tag-changes/{id}", $"POST /tags?handler=undo&change={id}"));
+        await s.SendAsync(who, s.Either($"DELETE /api/v1/tag-changes/{id}?allowMoreReaders=true", $"POST /tags?handler=undo&change={id}"));
         change.IsUndone = true;
     }
 

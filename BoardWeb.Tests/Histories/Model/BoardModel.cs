@@ -38,6 +38,7 @@ internal sealed partial class BoardModel
     public void AddVersion(Post post, string id, string word)
     {
         var version = new PostVersion(id, word);
+        post.Versions.LastOrDefault()?.WasReplacedAfterSharing = post.WasShared;
         post.Versions.Add(version);
         Allow(word, p => post.Allows(version, p));
         _expected.Add((word, () => $"/t/{post.Topic.Id}", p => post.Shows(version, p)));
@@ -52,6 +53,17 @@ internal sealed partial class BoardModel
             topic.KnownTitles.Add((topic.Author, word));
         Allow(word, p => topic.IsOpenTo(p) || topic.KnownTitles.Contains((p, word)));
         Expect(word, $"/t/{topic.Id}", p => topic.IsOpenTo(p) && topic.Titles[^1] == word);
+    }
+
+    /// <summary>Call it after each action, because many kinds of them close a report or open it again.</summary>
+    /// <param name="all">Has the rows of all actions.</param>
+    public async Task NoteReportsAsync(Replica all)
+    {
+        if (Subjects.OfType<Topic>().Where(topic => topic.Channel is null).ToList() is not [_, ..] conversations)
+            return;
+        var stored = new StoredRows(await all.AllAsync());
+        foreach (var conversation in conversations)
+            conversation.IsForModerators = stored.IsForModerators(conversation.Id.Replace("-", ""));
     }
 
     /// <summary>Call it after each action.</summary>

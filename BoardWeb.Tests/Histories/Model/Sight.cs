@@ -41,7 +41,7 @@ internal sealed class Sight(StoredRows rows, Person reader)
     {
         var id = topic["id"];
         if (topic["channel_id"] == Conversations)
-            return (TakesPart(id, Me) && !reader.IsBanned && !reader.IsRefused) || (Moderates && TakesPart(id, Moderators));
+            return (TakesPart(id, Me) && !reader.IsBanned && !reader.IsRefused) || (Moderates && rows.IsForModerators(id));
         var channel = rows.Decided(id, "channel", at) is [_, ..] moved ? moved : topic["channel_id"];
         return SeesChannel(channel, at) && IsIn(rows.Decided(id, "topic-audience", at));
     }
@@ -104,7 +104,12 @@ internal sealed class Sight(StoredRows rows, Person reader)
             IsEdit(revision) ? revision["author_id"] != post["author_id"] && !IsOfCoauthor(revision) : revision["body"] != ""
         );
         var isHidden = rows.WithSameWords(version).Exists(same => IsHiddenByChoice(same, post));
-        return !isModerated && !isHidden && WasOpen(topic, version["id"], next["id"]);
+        var isForReader =
+            post["author_id"] == Me
+            || ModeratesChannelOf(post["id"])
+            || later.Find(edit => IsEdit(edit) && Unticked(edit) != Unticked(version)) is not { } end
+            || (rows.Sharing(post) is { } sharing && IsBefore(sharing["id"], end["id"]));
+        return isForReader && !isModerated && !isHidden && WasOpen(topic, version["id"], next["id"]);
     }
 
     /// <summary>The topic was open to the reader, with their present role and groups, all the time between two ids.</summary>
@@ -160,7 +165,7 @@ internal sealed class Sight(StoredRows rows, Person reader)
 
     private bool IsApprovedOrMine(string subject, Row written) => rows.Decided(subject, "waits") == "" || written["author_id"] == Me;
 
-    private bool ModeratesIn(Row topic) => Moderates && (topic["channel_id"] != Conversations || TakesPart(topic["id"], Moderators));
+    private bool ModeratesIn(Row topic) => Moderates && (topic["channel_id"] != Conversations || rows.IsForModerators(topic["id"]));
 
     private IEnumerable<Row> Participations(string topic, string account) =>
         rows.With("participant", "topic_id", topic).Where(row => row["account_id"] == account);

@@ -58,6 +58,32 @@ internal sealed class StoredRows(IEnumerable<Row> rows)
         && IsBefore(row["id"], removal["value"])
         && !Decisions(row["author_id"], "banned").Any(ban => IsBefore(removal["id"], ban["id"]) && IsBefore(ban["id"], row["id"]));
 
+    /// <summary>The moderators were in the conversation before its first report, or one of its reports is open.</summary>
+    public bool IsForModerators(string conversation)
+    {
+        var rows = With("participant", "topic_id", conversation).Where(row => row["account_id"] == Sight.Moderators).ToList();
+        var reports = With("post", "topic_id", conversation).SelectMany(post => With("report", "post_id", post["id"])).ToList();
+        return rows is [var first, ..]
+            && rows[^1]["present"] == "1"
+            && (reports.TrueForAll(report => IsBefore(first["id"], report["id"])) || reports.Exists(IsOpen));
+
+        bool IsOpen(Row report) =>
+            Decided(report["id"], "handled") == "" && !IsRemoved(report) && !IsRemoved(Find("post", report["post_id"])!);
+    }
+
+    /// <summary>The decision with which the present sharing of a post or of one of its copies began; null if it is not shared.</summary>
+    public Row? Sharing(Row post)
+    {
+        var copies = Reachable([post["id"]], id =>
+            With("post_revision", "post_id", id).Where(r => r["kind"] is "move" or "delete").Select(r => r["body"])
+        );
+        return
+            With("decision", "property", "post-shared").LastOrDefault(d => copies.Contains(d["subject_id"])) is { } last
+            && last["value"] != ""
+            ? last
+            : null;
+    }
+
     /// <summary>A move has made this post from another one.</summary>
     public bool IsCopy(Row post) => Revisions(post).Any(revision => revision["kind"] == "move");
 
@@ -71,7 +97,7 @@ internal sealed class StoredRows(IEnumerable<Row> rows)
         return found;
     }
 
-    private static string Unticked(Row version) => version["body"].Replace("[x]", "[ ]", StringComparison.Ordinal);
+    public static string Unticked(Row version) => version["body"].Replace("[x]", "[ ]", StringComparison.Ordinal);
 
     private static bool IsDelete(Row revision) => revision["kind"] == "delete";
 }

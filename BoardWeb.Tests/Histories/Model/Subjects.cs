@@ -135,7 +135,9 @@ internal sealed class Topic(string id, Person author) : ISubject
     } = "everybody";
 
     public HashSet<Person> Participants { get; } = [];
-    public bool IsReported { get; set; }
+
+    /// <summary>A conversation that is addressed to them, or has an open report.</summary>
+    public bool IsForModerators { get; set; }
     public bool IsMerged { get; set; }
 
     /// <summary>Setting it is a moderator's choice, which replaces that of a merge.</summary>
@@ -169,7 +171,7 @@ internal sealed class Topic(string id, Person author) : ISubject
 
     private bool IsInAudience(Person p) =>
         Channel is null
-            ? (Participants.Contains(p) && !p.IsBanned && !p.IsRefused) || (IsReported && p.Moderates)
+            ? (Participants.Contains(p) && !p.IsBanned && !p.IsRefused) || (IsForModerators && p.Moderates)
             : Channel.IsOpenTo(p)
                 && p.IsIn(Audience)
                 && (p.Moderates || Channel.IsModeratedBy(p) || !IsHidden || KeepsPostFor?.Invoke(p) == true)
@@ -185,6 +187,7 @@ internal sealed class PostVersion(string id, string word)
     /// <summary>Somebody has hidden it, or a moderator has edited or moved the post since.</summary>
     public bool IsHidden { get; set; }
     public bool WasClosedToGuests { get; set; }
+    public bool WasReplacedAfterSharing { get; set; }
 
     /// <summary>Who wrote it, if the post was shared.</summary>
     public Person? Coauthor { get; set; }
@@ -210,6 +213,7 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
     }
 
     public bool IsReviewed { get; set; }
+    public bool WasShared { get; set; }
 
     private bool IsWithheld => IsHeld || Topic.IsHeld;
 
@@ -231,7 +235,7 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
         var wasOpen = !version.IsHidden && (p != Person.Guest || !version.WasClosedToGuests);
         var moderates = IsWithheld ? Topic.IsHandledBy(p, _written) : Topic.IsModeratedBy(p);
         var reads = Shows(Versions[^1], p) || (moderates && !IsErased && !author.IsRemoved);
-        return reads && (version == Versions[^1] || wasOpen);
+        return reads && (version == Versions[^1] || (wasOpen && (moderates || version.WasReplacedAfterSharing)));
     }
 }
 

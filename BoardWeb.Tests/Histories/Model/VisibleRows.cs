@@ -70,7 +70,7 @@ internal sealed partial class VisibleRows
         ("appearance_text", (v, row) => If(v._sight.Administers || v.SeesAppearanceText(row["id"]), row)),
         ("post_revision", (v, row) => v.Revision(row)),
         ("mention", (v, row) => v.Mention(row)),
-        ("report", (v, row) => v.Contribution(row, v._sight.HandlesReportsOf(row["post_id"]))),
+        ("report", (v, row) => v.Contribution(row, v._sight.Moderates || v._sight.HandlesReportsOf(row["post_id"]))),
         ("report_copy", (v, row) => If(v._sight.HandlesReportsOf(row["post_id"]), row)),
         ("reaction", (v, row) => v.Contribution(row, v._sight.SeesPost(row["post_id"]))),
         ("accepted_answer", (v, row) => v.Contribution(row, v._sight.SeesPost(row["post_id"]) || v._known.Contains(row["post_id"]))),
@@ -193,9 +193,9 @@ internal sealed partial class VisibleRows
         if (_rows.Find("account", id) is not null)
             return _sight.Moderates || id == _sight.Me || !OfStanding.Contains(property);
         if (_rows.Find("post", id) is not null)
-            return _sight.SeesPost(id);
+            return _sight.SeesPost(id) || (_sight.Moderates && _rows.With("report", "post_id", id).Any());
         if (_rows.Find("report", id) is { } report)
-            return _sight.HandlesReportsOf(report["post_id"]);
+            return _sight.Moderates || _sight.HandlesReportsOf(report["post_id"]);
         if (_rows.Find("file", id) is not null)
             return SeesFile(id) || _linked.Contains(id);
         if (_rows.Decided(id, "group") != "")
@@ -286,8 +286,12 @@ internal sealed partial class VisibleRows
     private Row? IdeaVote(Row row) =>
         Contribution(row, Reachable([row["topic_id"]], topic => [_rows.Decided(topic, "merged-into")]).Any(_sight.SeesTopic));
 
-    /// <summary>Its choices count, but nobody learns who voted.</summary>
-    private Row? SecretVote(Row row) => IsMine(row) ? row : If(_sight.SeesContentOf(row["post_id"]), Anonymous(row, "author_id"));
+    /// <summary>Its choices count once the poll has closed, but nobody learns who voted.</summary>
+    private Row? SecretVote(Row row)
+    {
+        var end = _rows.With("poll", "post_id", row["post_id"]).LastOrDefault(poll => poll["kind"] == "closing")?["closes_at"];
+        return IsMine(row) ? row : If(end is not (null or "0") && _sight.SeesContentOf(row["post_id"]), Anonymous(row, "author_id"));
+    }
 
     /// <summary>A label that was removed or changed is like an earlier version of a post.</summary>
     private Row? DrawingEdit(Row row)

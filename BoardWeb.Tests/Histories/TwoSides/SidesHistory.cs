@@ -112,7 +112,7 @@ internal sealed class SidesHistory(Sides sides, int seed)
         switch (_random.Next(20))
         {
             case < 12 when isDeleted && _random.Next(2) == 0:
-                post.IsDeleted &= await TryAsync(side, $"POST posts/{id}/restore") is null;
+                post.IsDeleted &= await TryAsync(side, $"POST posts/{id}/restore?allowMoreReaders=true") is null;
                 break;
             case < 12 when review is not (null or "disputed") && _random.Next(2) == 0:
                 var approves = review == "rejected" || _random.Next(2) == 0;

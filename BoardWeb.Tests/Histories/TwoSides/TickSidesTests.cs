@@ -57,7 +57,7 @@ public sealed class TickSidesTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         if (isMoved)
             await sides.A.MoveAsync(topic, other, post);
         else
-            await sides.A.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+            await sides.A.CallAsync($"PATCH topics/{topic}", new { audience = "everybody", allowMoreReaders = true });
         await sides.HealAsync();
         await HealAsync(sides);
 

@@ -64,7 +64,7 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         var (kept, moved) = (await side.TopicAsync(channel: slug), await side.TopicAsync(channel: slug));
         foreach (var topic in (Guid[])[kept, moved])
             await side.CallAsync($"PUT topics/{topic}/timers", new { lockAt = In(1) }, mona);
-        await side.CallAsync($"PATCH topics/{moved}", new { channel = "general" });
+        await side.CallAsync($"PATCH topics/{moved}", new { channel = "general", allowMoreReaders = true });
 
         await RunAsync(side, Timers, hours: 2);
         await side.CallAsync($"PATCH topics/{moved}", new { channel = slug });
@@ -238,7 +238,7 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         await RunAsync(sides.A, Reminders, hours: 1);
         Assert.Equal(["event-off", "event-soon", "event-edit"], await NoticesAsync(sides.A, sides.Member));
 
-        await sides.A.CallAsync($"PATCH topics/{other}", new { channel = "general" });
+        await sides.A.CallAsync($"PATCH topics/{other}", new { channel = "general", allowMoreReaders = true });
         await sides.A.CallAsync($"PUT {address}/answer", new { answer = "going" }, sides.Member);
         await sides.A.CallAsync($"DELETE {address}");
         await sides.A.CallAsync($"PUT {address}", new { startsAt = In(900) });

@@ -185,6 +185,7 @@ internal sealed class BoardState(IReadOnlyList<Row> written)
             .GroupBy(row => row["topic_id"])
             .Where(rows => rows.Last()["present"] == "1")
             .Select(rows => rows.Key)
+            .Where(topic => account != Sight.Moderators || Rows.IsForModerators(topic))
             .Concat(
                 Rows.With("decision", "property", "account-claimed")
                     .Where(claim => claim["value"] == account && Rows.Decided(claim["subject_id"], "account-merged") == account)

@@ -33,11 +33,8 @@ internal sealed record NewReaders
         return faults;
     }
 
-    /// <summary>The actor has agreed, has chosen the readers, or uses a call of the API that the manual describes as not asking.</summary>
-    private static bool HasConsent(Request request) =>
-        request.Agrees
-        || request.Is("chooses")
-        || (request.IsApi && (request.Method == "PATCH" || request.Path.EndsWith("/restore", StringComparison.Ordinal)));
+    /// <summary>The actor has agreed, or has chosen the readers.</summary>
+    private static bool HasConsent(Request request) => request.Agrees || request.Is("chooses");
 
     /// <summary>The question about new moderators of a channel names its deleted posts. Those for fewer readers stay closed.</summary>
     private static Audience[] AppointedFor(Step step, PlacedWord placed, Past past)
