@@ -76,7 +76,7 @@ public sealed class MoreReadersTests(AccessBoards boards)
         var slug = await _board.ChannelAsync("moderators");
         (_topic, _) = await _board.TopicAsync(slug, Secret);
         await SelectAsync("hide", _topic);
-        await _board.CallAsync($"PATCH channels/{slug}", new { audience = "everybody" });
+        await _board.CallAsync($"PATCH channels/{slug}", new { audience = "everybody", allowMoreReaders = true });
         await AssertAsksAsync("decisions", new { action = "show", ids = new[] { _topic } });
     }
 
@@ -103,7 +103,7 @@ public sealed class MoreReadersTests(AccessBoards boards)
         await _board.CallAsync($"PATCH topics/{_topic}", new { channel = await _board.ChannelAsync("moderators") });
         var post = await ReplyAsync();
         var decisions = await SelectAsync("delete", post);
-        await _board.CallAsync($"PATCH topics/{_topic}", new { channel = target });
+        await _board.CallAsync($"PATCH topics/{_topic}", new { channel = target, allowMoreReaders = true });
 
         await AssertAsksAsync("decisions/undo", new { decisions });
         await AssertAsksAsync("decisions", new { action = "restore", ids = new[] { post } });
@@ -128,7 +128,7 @@ public sealed class MoreReadersTests(AccessBoards boards)
         await _board.CallAsync($"PATCH topics/{_topic}", new { audience = "moderators" });
         await _board.CallAsync($"PATCH topics/{_topic}/idea", new { assignee = _reader.Name });
         await _board.CallAsync($"PATCH topics/{_topic}/idea", new { assignee = "" }, mona.Token);
-        await _board.CallAsync($"PATCH topics/{_topic}", new { audience = "everybody" });
+        await _board.CallAsync($"PATCH topics/{_topic}", new { audience = "everybody", allowMoreReaders = true });
         var browser = (await _board.PersonAsync(Roles.Administrator)).Browser;
 
         await browser.GoAsync($"/admin/rewind?person={mona.Id}&since=2020-01-01T00:00");
@@ -159,7 +159,7 @@ public sealed class MoreReadersTests(AccessBoards boards)
         await _board.CallAsync($"PATCH topics/{_topic}", new { audience = "moderators" });
         foreach (var title in (string[])[Secret, "Plain"])
             await _board.CallAsync($"PATCH topics/{_topic}", new { title });
-        await _board.CallAsync($"PATCH topics/{_topic}", new { audience = "everybody" });
+        await _board.CallAsync($"PATCH topics/{_topic}", new { audience = "everybody", allowMoreReaders = true });
         foreach (var title in (string[])["Public", "Last"])
             await _board.CallAsync($"PATCH topics/{_topic}", new { title });
 

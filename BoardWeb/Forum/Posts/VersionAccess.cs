@@ -39,7 +39,7 @@ internal sealed class VersionAccess(PostView post, Viewer viewer, PastAccess pas
             wasOpen &= end is null || past.WasOpen(source.Id, end.Id);
             var isTakenBack = at < moderated || !wasOpen || (end is not null && overruled.Contains(source)) || same.Exists(hidden.Contains);
             var isHidden = isTakenBack || (end is not null && !RowOrder.IsAfter(end.Id, sharedSince ?? Guid.AllBitsSet));
-            var sees = isOwn || !(isAuthor || viewer.Moderates(post.Channel) ? isTakenBack : isHidden);
+            var sees = isOwn || !(isAuthor || viewer.MayIn(Right.EditText, post.Channel) ? isTakenBack : isHidden);
             bool? choice = isAuthor || past.ReadsAll ? same.Exists(version => hidden.Contains(version, isAuthor)) : null;
             var shown = sees ? change : change with { Body = null, Reason = "" };
             return new(shown, isHidden, choice) { IsTakenBack = isTakenBack, WithSameWords = same };
