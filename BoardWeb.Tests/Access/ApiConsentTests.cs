@@ -53,7 +53,7 @@ public sealed class ApiConsentTests(AccessBoards boards)
     public async Task What_returns_to_a_place_that_was_opened_meanwhile_needs_consent(string thing)
     {
         _board = await boards.OnAsync();
-        using var bytes = new StringContent("For staff");
+        using var bytes = new StringContent($"For staff: {thing}");
         var (file, tag) = (await _board.CallAsync("POST files?name=plan.txt", bytes), $"t{PageTests.Unique()}");
         var opening = new
         {
