@@ -154,7 +154,7 @@ public sealed class RemovalTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal(["After"], await sam.ListAsync($"channels/{slug}/topics", "title"));
         await mona.CallAsync($"PUT accounts/{sam.Id}/removal", new { });
         Assert.Empty(await mona.ListAsync($"channels/{slug}/topics", "title"));
-        await mona.CallAsync($"DELETE accounts/{sam.Id}/removal?keepBan=true");
+        await mona.CallAsync($"DELETE accounts/{sam.Id}/removal?keepBan=true&allowMoreReaders=true");
         Assert.Equal(["After", "Before"], await sam.ListAsync($"channels/{slug}/topics", "title"));
         Assert.Equal("banned", (string?)(await mona.CallAsync($"GET accounts/{sam.Id}"))["standing"]);
     }
