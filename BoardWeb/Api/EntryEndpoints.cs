@@ -17,7 +17,15 @@ namespace Connect.BoardWeb.Api;
 /// <param name="SignUpAnswers">The right answers, separated by commas.</param>
 /// <param name="SignUp">Who can sign up: <c>everybody</c>, <c>approval</c> or <c>invitation</c>. Without it, closing the board
 /// switches an open sign-up to approval.</param>
-public sealed record EntrySettingsBody(bool? MembersOnly, string? Contact, string? SignUpQuestion, string? SignUpAnswers, string? SignUp);
+/// <param name="AllowMoreReaders">Needed to open the board to guests.</param>
+public sealed record EntrySettingsBody(
+    bool? MembersOnly,
+    string? Contact,
+    string? SignUpQuestion,
+    string? SignUpAnswers,
+    string? SignUp,
+    bool? AllowMoreReaders = null
+);
 
 /// <summary>The settings for people who are not members yet, or who cannot sign in.</summary>
 public sealed record EntrySettingsItem(bool MembersOnly, string Contact, string SignUpQuestion, string SignUpAnswers, string SignUp);
@@ -80,7 +88,7 @@ internal static class EntryEndpoints
         var ofSignUp = signUp
             .Where(policy => policy != settings.Current.SignUp || (isChoice && policy == SignUpPolicy.Everybody))
             .Select(policy => new Change(BoardSettings.Subject, DecisionProperty.BoardSignUp, policy.ToString()));
-        using var consent = ActorScope.AllowMoreReaders();
+        using var consent = ActorScope.AllowMoreReaders(body.AllowMoreReaders == true);
         var answer = call.Decided(await decisions.SaveAsync(call.User, null, [.. ChangesOf(current, wanted, writes), .. ofSignUp]));
         await settings.ReadAsync(call.Cancel);
         return answer;

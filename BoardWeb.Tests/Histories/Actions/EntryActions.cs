@@ -15,7 +15,7 @@ internal static class EntryActions
         s.Changes("/", "/people", "/feed", "/signin", "/robots.txt", Settings);
         var signUp = s.Model.NeedsApproval ? "approval" : "everybody";
         await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("membersOnly", true), ("signUp", signUp));
-        await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("membersOnly", false));
+        await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("membersOnly", false), ("allowMoreReaders", true));
     }
 
     [Action(1, Needs.Nothing)]
