@@ -173,7 +173,7 @@ public sealed record PostItem(
         new(
             p.Id,
             p.Author,
-            p.Body,
+            p.Source,
             p.Html,
             p.CreatedAt,
             names[p.Origin],

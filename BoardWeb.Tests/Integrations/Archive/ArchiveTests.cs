@@ -463,7 +463,8 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         (await bob.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "his" })).EnsureSuccessStatusCode();
         (await ann.PutAsync($"/api/v1/posts/{mine}/reactions/like", null)).EnsureSuccessStatusCode();
         var own = (await ann.GetStringAsync("/api/v1/account/export")).Trim().Split('\n');
-        Assert.Equal(["export", "account", "post", "reaction", "end"], own.Select(TypeOf));
+        Assert.Equal(["export", "account", "post", "reaction", "personal", "end"], own.Select(TypeOf).Distinct());
+        Assert.Single(own, line => TypeOf(line) == "post");
         Assert.Contains(name, own[1], StringComparison.Ordinal);
         Assert.Contains("hers", own[2], StringComparison.Ordinal);
         foreach (var http in new[] { ann, nobody })
@@ -480,7 +481,10 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         Assert.StartsWith("/signin", reader.Path, StringComparison.Ordinal);
         await reader.SignUpAsync($"Carol {PageTests.Unique()}");
         var link = (await reader.GoAsync("/account")).QuerySelector("main a[download]")!.GetAttribute("href")!;
-        Assert.Equal(["export", "account", "end"], (await reader.GoAsync(link)).Body!.TextContent.Trim().Split('\n').Select(TypeOf));
+        Assert.Equal(
+            ["export", "account", "personal", "end"],
+            (await reader.GoAsync(link)).Body!.TextContent.Trim().Split('\n').Select(TypeOf).Distinct()
+        );
     }
 
     [Fact]

@@ -45,7 +45,13 @@ public sealed class PostHistory(
     {
         var viewer = Viewer.Of(user);
         var (_, seen, _) = await ReadAsync(post, viewer, cancel);
-        return await access.WasDeletedUnseenAsync(post, viewer, cancel) ? seen.ConvertAll(WithoutText) : seen;
+        if (await access.WasDeletedUnseenAsync(post, viewer, cancel))
+            return seen.ConvertAll(WithoutText);
+        var texts = seen.Select(change => (change.Revision.Id, post.Id, change.Revision.Body ?? ""));
+        var sources = await database.ReadAsync(c => ClosedNames.RemoveFrom(c, texts), cancel);
+        return seen.ConvertAll(change =>
+            sources.TryGetValue(change.Revision.Id, out var body) ? change with { Revision = change.Revision with { Body = body } } : change
+        );
 
         static PostChange WithoutText(PostChange change) =>
             new(change.Revision with { Body = null, Reason = "" }, change.Revision.Kind == RevisionKind.Edit, null);
@@ -62,7 +68,8 @@ public sealed class PostHistory(
         var start = at < 0 ? -1 : changes.FindLastIndex(at, change => change.Kind == RevisionKind.Edit);
         // Edits can be among the changes that were not read, and an erased version has no text.
         if (start < 0 || (start == 0 && at > 0 && changes.Count > PostReader.MaxHistory) || changes[start].Body is not [_, ..] original)
-            return TextMerge.WithoutOriginal(post.Body, text);
+            return TextMerge.WithoutOriginal(post.Source, text);
+        var sources = await database.ReadAsync(c => ClosedNames.RemoveFrom(c, [(changes[start].Id, post.Id, original)]), cancel);
         // A merge shows whether a line was in that version. So a hidden one counts only for those who could read it before.
         var couldRead =
             seen[start].Revision.Body is not null
@@ -71,7 +78,9 @@ public sealed class PostHistory(
                 && past.WasOpen(end, end)
                 && RowOrder.IsAfter(end, viewer.Account ?? Guid.AllBitsSet)
             );
-        return couldRead ? TextMerge.Of(original, post.Body, text, seen[start].IsTakenBack) : TextMerge.WithoutOriginal(post.Body, text);
+        return couldRead
+            ? TextMerge.Of(sources.GetValueOrDefault(changes[start].Id, original), post.Source, text, seen[start].IsTakenBack)
+            : TextMerge.WithoutOriginal(post.Source, text);
     }
 
     /// <summary>As <see cref="ChangesAsync"/>, latest first. Each text is compared with the one before it that the user can see.</summary>

@@ -114,7 +114,7 @@ public sealed class WebhookPayloads(
             post.AuthorId,
             editor = CoauthorOf(post)?.By,
             editorId = CoauthorOf(post)?.ById,
-            body = isShown && !post.IsDeleted ? post.Body : null,
+            body = isShown && !post.IsDeleted ? post.Source : null,
             details = isShown ? WholePost.DetailsOf(post, time.GetUtcNow()) : "",
             createdAt = post.CreatedAt,
             deleted = post.IsDeleted,

@@ -74,7 +74,7 @@ public sealed class PostModel(
 
     public bool MayRestore { get; private set; }
 
-    protected override string? EditedBody => Post.Body;
+    protected override string? EditedBody => Post.Source;
 
     /// <param name="old">Not null to see a moved post where it was, with its history. Otherwise it leads to the new place.</param>
     /// <param name="from">An earlier version whose text the form gets.</param>
@@ -84,7 +84,7 @@ public sealed class PostModel(
             return await posts.FindAsync(moved, User, cancel) is { } there ? LocalRedirect(there.Address) : NotFound();
         if (!await LoadAsync(id, cancel))
             return NotFound();
-        Body = Post.Body;
+        Body = Post.Source;
         if (History.FirstOrDefault(step => step.Revision.Id == from)?.Revision.Body is { } earlier)
         {
             Body = earlier;
@@ -92,11 +92,11 @@ public sealed class PostModel(
         }
         else if (MayEdit && await FindKeptAsync(FormPlace.OfEdit(id), cancel) is { } draft)
         {
-            Body = TypedNumbers.Keep(draft.Body, Post.Body, Post.ShowsFormulas);
+            Body = TypedNumbers.Keep(draft.Body, Post.Source, Post.ShowsFormulas);
             Version = Guid.TryParse(draft.About, out var version) ? version : null;
             Reason = draft.Field(nameof(Reason));
         }
-        IsEditing = Body != Post.Body || !string.IsNullOrEmpty(Reason);
+        IsEditing = Body != Post.Source || !string.IsNullOrEmpty(Reason);
         return Page();
     }
 
