@@ -438,6 +438,23 @@ public sealed class RewindTests(MariaDbStage ring)
         Assert.True(user.Browser.Status == HttpStatusCode.OK, $"{path}: {user.Browser.Status}");
     }
 
+    [Fact]
+    public async Task A_rewind_does_not_bring_back_an_erased_title_that_the_daemon_has_not_emptied_yet()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var eve = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        var (topic, post) = await sam.TopicAsync("general", "Where Ann lives");
+        await ada.ReplyAsync(topic, "Stop that");
+        await eve.CallAsync($"POST posts/{post}/erase", new { reason = "private" });
+        await eve.CallAsync($"PATCH topics/{topic}", new { title = "Rubbish" });
+
+        await PreviewAsync(ada, eve);
+        await ada.Browser.SendAsync("#rewind", Allowed);
+
+        Assert.Equal("…", await TitleAsync(ada, topic));
+    }
+
     private static Task<IHtmlDocument> PreviewAsync(TestAccount user, TestAccount person) =>
         user.Browser.GoAsync($"/admin/rewind?person={person.Id}&since=2020-01-01T00:00");
 

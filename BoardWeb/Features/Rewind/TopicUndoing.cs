@@ -4,6 +4,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Decisions;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -20,7 +21,8 @@ internal sealed class TopicUndoing(TopicReader topics) : IUndoRule
             var own = found.Where(t => scope.IsOwn(t.AuthorId) || scope.IsOwn(t.State[DecisionProperty.SplitFrom]?.ById));
             var created = UndoScope.OfCreation(own.SelectMany(t => entries[t.Id]).Where(d => d.Property == DecisionProperty.TopicAudience));
             steps.AddRange(created.Select(entry => UndoStep.Impossible([entry], T["Rewind.Not.Created"])));
-            var changed = (await scope.ReverseAsync(found.SelectMany(t => entries[t.Id]).Except(created), cancel)).ToLookup(u => u.Subject);
+            var reversals = await scope.ReverseAsync(found.SelectMany(t => entries[t.Id]).Except(created), cancel);
+            var changed = (await WithoutErasedTitlesAsync(scope, reversals, cancel)).ToLookup(u => u.Subject);
             foreach (var topic in found)
             {
                 var all = changed[topic.Id].Select(undo => undo.OrInitially(InitialOf(undo.Property, originals[topic.Id]))).ToList();
@@ -29,6 +31,17 @@ internal sealed class TopicUndoing(TopicReader topics) : IUndoRule
             }
         }
         return steps;
+    }
+
+    /// <summary>An erased title stays in its rows until the daemon has emptied them. It must not return meanwhile.</summary>
+    private static async Task<List<Reversal>> WithoutErasedTitlesAsync(UndoScope scope, List<Reversal> all, CancellationToken cancel)
+    {
+        var titles = all.SelectMany(undo => undo.Entries).Where(d => d.Property == DecisionProperty.Title).Select(d => d.Id).ToList();
+        if (titles.Count == 0)
+            return all;
+        var erasures = await scope.Database.ReadAsync(c => scope.Decisions.History(c, titles, DecisionProperty.Erased), cancel);
+        var erased = erasures.Where(d => d.Value == Erasure.Title).Select(d => d.Subject).ToHashSet();
+        return all.ConvertAll(undo => undo.Entries.Any(d => erased.Contains(d.Id)) ? undo with { Earlier = Erasure.NoTitle } : undo);
     }
 
     private static string InitialOf(string property, (Guid Channel, string Title) original) =>
