@@ -37,12 +37,9 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
     public static string? LabelFault(string? label) => label is null or { Length: 0 or > 80 } ? T["LabelLength"] : null;
 
     /// <summary>All tokens that are not revoked, latest first.</summary>
-    public Task<List<TokenView>> OfAsync(Guid account, CancellationToken cancel) => OfAsync(account, int.MaxValue, cancel);
-
-    /// <summary>At most this number of tokens that are not revoked, latest first.</summary>
-    public Task<List<TokenView>> OfAsync(Guid account, int limit, CancellationToken cancel) =>
+    public Task<List<TokenView>> OfAsync(Guid account, CancellationToken cancel) =>
         database.ReadAsync(
-            c => c.Query($"{Columns} ORDER BY t.id DESC LIMIT {limit}", new { account = Ids.Bytes(account) }).Select(View).ToList(),
+            c => c.Query($"{Columns} ORDER BY t.id DESC", new { account = Ids.Bytes(account) }).Select(View).ToList(),
             cancel
         );
 
@@ -50,12 +47,9 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
     public Task<HashSet<Guid>> LastingAsync(Guid account, CancellationToken cancel) =>
         database.ReadAsync(c => Delegation.Lasting(feed, c, account), cancel);
 
-    /// <summary>The latest tokens that an account has created for other open accounts, and that are not revoked.</summary>
+    /// <summary>The tokens that an account has created for other open accounts, and that are not revoked.</summary>
     public Task<List<GivenToken>> GivenByAsync(Guid giver, CancellationToken cancel) =>
-        database.ReadAsync(
-            c => Delegation.GivenBy(c, giver, MaxListed).ConvertAll(t => new GivenToken(t.Id, t.Label, t.Account, t.Name)),
-            cancel
-        );
+        database.ReadAsync(c => Delegation.GivenBy(c, giver).ConvertAll(t => new GivenToken(t.Id, t.Label, t.Account, t.Name)), cancel);
 
     /// <summary>Those of a person's tokens that an administrator has created (<see cref="Delegation"/>), and whether the person has
     /// confirmed each.</summary>

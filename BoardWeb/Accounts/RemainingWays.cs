@@ -24,7 +24,7 @@ public sealed class RemainingWays(PasskeyService passkeys, ExternalLogins logins
         return new(
             await passkeys.OfAsync(account, cancel),
             await logins.OfAsync(account, cancel),
-            (await tokens.OfAsync(account, int.MaxValue, cancel)).FindAll(token => lasting.Contains(token.Id)),
+            (await tokens.OfAsync(account, cancel)).FindAll(token => lasting.Contains(token.Id)),
             await tokens.GivenByAsync(account, cancel)
         );
     }

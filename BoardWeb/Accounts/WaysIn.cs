@@ -55,7 +55,7 @@ public sealed class WaysIn(AccountTokens tokens, IEnumerable<IFurtherTokens> fur
             List<Func<Guid, NewRow>> rows = [];
             if (ending == Ending.OnlySessions)
                 return rows;
-            foreach (var token in (await tokens.OfAsync(account, int.MaxValue, end)).Select(token => token.Id).Except(kept))
+            foreach (var token in (await tokens.OfAsync(account, end)).Select(token => token.Id).Except(kept))
                 rows.Add(id => new NewApiTokenGrant(id, token, ""));
             foreach (var kind in furtherTokens)
                 rows.AddRange(await kind.RevocationsAsync(account, end));

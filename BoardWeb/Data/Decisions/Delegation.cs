@@ -148,7 +148,7 @@ internal static class Delegation
     }
 
     /// <summary>The tokens that an account has created for other open accounts, and that are not revoked, the latest first.</summary>
-    public static List<(Guid Id, string Label, Guid Account, string Name)> GivenBy(DbConnection connection, Guid giver, int limit)
+    public static List<(Guid Id, string Label, Guid Account, string Name)> GivenBy(DbConnection connection, Guid giver)
     {
         var sql = $"""
             SELECT t.id, t.label, a.id, {NameQueries.Shown("a")} FROM decision d
@@ -156,7 +156,7 @@ internal static class Delegation
               STRAIGHT_JOIN account a ON a.id = t.account_id
             WHERE {IsAboutToken} AND d.author_id = @me AND a.id <> @me AND {ValidId.Is("t.id")} AND {NameQueries.IsOpen("a.id")}
               AND NOT {IsRevoked("t.id")}
-            ORDER BY t.id DESC LIMIT {limit}
+            ORDER BY t.id DESC
             """;
         return connection
             .QueryOnce<(byte[] Id, string Label, byte[] Account, string Name)>(sql, giver)

@@ -13,7 +13,7 @@ public sealed class OpenImportModel : BoardPage
     public ILookup<Guid, ClosedChannel> Forums { get; private set; } = null!;
 
     /// <summary>An import has changed the channels since the form was shown.</summary>
-    public bool IsOutdated { get; private set; }
+    public bool HasChanged { get; private set; }
 
     private ClosedImports Imports => HttpContext.RequestServices.GetRequiredService<ClosedImports>();
 
@@ -26,8 +26,8 @@ public sealed class OpenImportModel : BoardPage
 
     public async Task<IActionResult> OnPostAsync(Guid forum, string? version, CancellationToken cancel)
     {
-        IsOutdated = Forums.Contains(forum) && version != VersionOf(Forums[forum]);
-        if (IsOutdated)
+        HasChanged = Forums.Contains(forum) && version != VersionOf(Forums[forum]);
+        if (HasChanged)
             return FormWithErrors(StatusCodes.Status409Conflict);
         return Forums.Contains(forum) && await Imports.OpenAsync(forum, Identity.ActorOf(User, null), cancel) is { } result
             ? Written("/admin/channels", result, Confirmation.SettingsSaved)
