@@ -149,7 +149,7 @@ public sealed class ProgramAccessTests(AccessBoards boards)
         using var app = _board.Node.Client();
         Assert.Contains("VEVENT", await app.GetStringAsync(address));
 
-        var token = Assert.Single(await _board.Node.Service<AccountTokens>().OfAsync(program.Id, 10, default));
+        var token = Assert.Single(await _board.Node.Service<AccountTokens>().OfAsync(program.Id, default));
         if (isRevoked)
             await _board.CallAsync($"DELETE tokens/{token.Id}", by: program.Token);
         else
