@@ -52,6 +52,7 @@ public static class DaemonHost
         var settings = NodeSettings.Load(settingsPath);
         DamagedState.Review(settings.Resolve(settings.StateFolder));
         await using var app = Build(settings);
+        NoteProviders(settings, app.Logger);
         var members = new MembershipStore(settings.Resolve(settings.StateFolder)).Load(out _);
         await app.Services.GetRequiredService<ClockCheck>().CompareAtStartAsync(members, cancel);
         await app.RunAsync(cancel);
@@ -102,6 +103,21 @@ public static class DaemonHost
         app.MapRingSettings();
         app.MapDns();
         return app;
+    }
+
+    /// <summary>A full disk must not keep the daemon from starting. The next start tries again.</summary>
+    private static void NoteProviders(NodeSettings settings, ILogger log)
+    {
+        var file = new StateFile<EarlierProviders>(settings.Resolve(settings.StateFolder), EarlierProviders.FileName);
+        try
+        {
+            if (file.Current is null)
+                file.Write(EarlierProviders.Of(settings));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.LogWarning("{File} cannot be written: {Fault}", EarlierProviders.FileName, e.Message);
+        }
     }
 
     private static void AddDaemon(IServiceCollection services, NodeSettings settings)

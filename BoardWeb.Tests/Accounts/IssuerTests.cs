@@ -4,6 +4,7 @@ using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Daemon;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Accounts;
@@ -112,6 +113,29 @@ public sealed class IssuerTests(MariaDbStage stage)
         Assert.Equal(name, (await SignInAsync(node, 0)).Page.QuerySelector(".me")?.TextContent);
         var other = (await SignInAsync(node, 1)).Page;
         Assert.Equal((false, true), (other.QuerySelector(".me") is not null, other.QuerySelector("#name") is not null));
+    }
+
+    [Fact]
+    public async Task A_provider_from_before_the_upgrade_keeps_the_links_of_other_names_and_a_later_one_gets_none()
+    {
+        await using var old = await FakeIssuer.StartAsync();
+        await using var added = await FakeIssuer.StartAsync();
+        var (issuer, name) = ("https://login.example/tenant", $"Linked {PageTests.Unique()}");
+        foreach (var site in new[] { old, added })
+            (site.Announced, site.Person, site.ChangeClaims) = (issuer, (name, name), claims => claims["iss"] = issuer);
+        await using var node = await StartAsync(old, added);
+        var before = DateTimeOffset.UtcNow.AddMinutes(-1);
+        await node.Service<ExternalLogins>().SignUpAsync(name, null, ExternalIdentity.Of("former-name", issuer, name), (_, _) => []);
+        node.Settings.StateFolder = Path.Combine(stage.Server.Folder, $"state-{PageTests.Unique()}");
+        var file = new StateFile<EarlierProviders>(node.Settings.StateFolder, EarlierProviders.FileName);
+        var noted = EarlierProviders.Of(node.Settings);
+
+        file.Write(new(noted.Until.AddMinutes(1), noted.Sites[..1]));
+        Assert.Equal((name, null), (await NameAsync(0), await NameAsync(1)));
+        file.Write(noted with { Until = before });
+        Assert.Null(await NameAsync(0));
+
+        async Task<string?> NameAsync(int site) => (await SignInAsync(node, site)).Page.QuerySelector(".me")?.TextContent;
     }
 
     private static async Task<(HttpStatusCode Status, IHtmlDocument Page)> SignInAsync(BoardNode node, int site)

@@ -40,8 +40,8 @@ public sealed class SignInSettings
     public string[] Scopes { get; set; } = [];
 
     /// <summary>If the authority names another issuer than itself, it does not get the linked accounts of that issuer. With null, it keeps
-    /// those that were linked under its own name, because earlier releases stored links by issuer. Each new authority in the settings of
-    /// the ring gets true.</summary>
+    /// those that were linked under its own name, and those of <see cref="EarlierProviders"/>, because earlier releases stored links by
+    /// issuer. Each new authority in the settings of the ring gets true.</summary>
     public bool? SeparateLinks { get; set; }
 
     /// <summary>See <see cref="FormerSites"/>. Empty for a node's own provider.</summary>

@@ -33,6 +33,7 @@ public static class DamagedState
     private static readonly Dictionary<string, string> Needed = new()
     {
         ["deletions.json"] = "rows that were deleted by hand can come back",
+        ["earlier-providers.json"] = "a sign-in provider that was added to node.json can get the links of another one",
         ["held-rows.json"] = "rows that are held back are lost",
         ["log.json"] = "changes by hand on this server can reach the other nodes",
         ["lost-rows.json"] = "binary logs with lost rows expire",

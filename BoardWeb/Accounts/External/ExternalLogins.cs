@@ -22,7 +22,7 @@ public sealed record ExternalLogin(Guid Id, Guid Account, string Provider, byte[
 /// Links logins at other sites to accounts. The latest row for a login and account is valid. During a partition, a login can be linked to
 /// two accounts. Then the earlier link is used, and both accounts show a notice.
 /// </summary>
-public sealed class ExternalLogins(BoardDatabase database, Registration registration, WriteBatcher writes)
+public sealed class ExternalLogins(BoardDatabase database, Registration registration, WriteBatcher writes, NodeSettings settings)
 {
     /// <summary>The maximum number of links of an account.</summary>
     public const int MaxLinked = 20;
@@ -41,7 +41,10 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
         if (entry.SeparateLinks is not null || separate == issuer)
             return separate;
         var links = await database.ReadAsync(c => Linked(c, [ExternalIdentity.Of(entry.Name, issuer, subject).SubjectHash]), cancel);
-        return links is [var first, ..] && first.Provider == entry.Name ? issuer : separate;
+        if (links is not [var first, ..])
+            return separate;
+        var isOwn = first.Provider == entry.Name || EarlierProviders.Read(settings)?.Shares(entry, Uuid7.TimeOf(first.Id)) == true;
+        return isOwn ? issuer : separate;
     }
 
     /// <summary>The logins that are linked to an account, the earliest first.</summary>
