@@ -170,7 +170,10 @@ public sealed class CompatibilityTests(MariaDbStage stage)
     {
         const string Count = "SELECT (SELECT COUNT(*) FROM post) + (SELECT COUNT(*) FROM topic) + (SELECT COUNT(*) FROM account)";
         var before = await board.SqlAsync(c => c.ExecuteScalar<int>(Count));
-        Assert.Empty((await SampleForum.Create().ImportAsync(board)).Report.BadOnes);
+        var forum = SampleForum.Create();
+        var move = await forum.ImportAsync(board, forum.Options with { Opening = Importers.Moving.Opening.AfterReview });
+        Assert.Empty(move.Report.BadOnes);
+        Assert.Empty(move.Tally.ClosedChannels); // the release has imported it openly
         Assert.Equal(before, await board.SqlAsync(c => c.ExecuteScalar<int>(Count)));
         using var browser = new PlainBrowser(board.Node.Url);
         Assert.Equal(

@@ -15,7 +15,7 @@ internal static class SampleModeration
         await BanAsync(board);
         await AddStaffAsync(board);
         await board.CallAsync(board.Admin, "PATCH settings/entry", """{"membersOnly":true,"contact":"board@example.org"}""");
-        await board.CallAsync(board.Admin, "PATCH settings/entry", """{"membersOnly":false}""");
+        await board.CallAsync(board.Admin, "PATCH settings/entry", """{"membersOnly":false,"signUp":"everybody"}""");
         board.Answers.Add("settings/entry");
     }
 
