@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Accounts.TwoFactor;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Inbox;
@@ -12,8 +13,10 @@ using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Local;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
+using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.Node.Tables;
+using Dapper;
 using Microsoft.AspNetCore.DataProtection;
 using Xunit;
 
@@ -95,6 +98,18 @@ public sealed partial class EndingWaysTests(AccessBoards boards) : IAsyncLifetim
         Assert.Equal(HttpStatusCode.OK, await board.StatusAsync("GET tokens", by: second));
         Assert.Equal(HttpStatusCode.Unauthorized, await board.StatusAsync("GET tokens", by: scoped));
 
+        var proof = new OperatorProof("administrator", "replacement", false, "alice@n2", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var signed = proof.SignedWith(board.Node.Service<IClusterKeys>().Current);
+        var (byKey, restored) = ((string)(await board.CallAsync("POST tokens/operator", signed, second))["token"]!, ApiTokens.New());
+        var row = $"0x{Guid.CreateVersion7():N}, 0, 0x{board.Administrator:N}, @hash, 'restore', TRUE";
+        await board
+            .Node.Service<BoardDatabase>()
+            .ReadAsync(c => c.Execute($"INSERT INTO api_token VALUES ({row})", new { hash = ApiTokens.HashOf(restored) }), default);
+        await SignOutEverywhereAsync(byKey);
+        Assert.Equal(HttpStatusCode.OK, await board.StatusAsync("GET tokens", by: byKey));
+        Assert.Equal(HttpStatusCode.OK, await board.StatusAsync("GET tokens", by: restored));
+        Assert.Equal(HttpStatusCode.Unauthorized, await board.StatusAsync("GET tokens", by: second));
+
         async Task<string> TokenAsync(object body) => (string)(await board.CallAsync("POST tokens", body))["token"]!;
 
         async Task<PlainBrowser> SignOutEverywhereAsync(string token)
@@ -116,6 +131,32 @@ public sealed partial class EndingWaysTests(AccessBoards boards) : IAsyncLifetim
         await browser.GoAsync("/account");
         Assert.NotNull((await browser.SendAsync("#everywhere")).QuerySelector("#review"));
         Assert.Equal(HttpStatusCode.OK, await _board.StatusAsync("GET tokens", by: token));
+    }
+
+    [Fact]
+    public async Task An_account_whose_only_password_is_a_later_token_is_not_locked_out()
+    {
+        var (name, browser) = ($"Alice {PageTests.Unique()}", _board.Browser());
+        var first = await _board.CallAsync("POST tokens", new { account = name });
+        await browser.SignInAsync(name, (string)first["token"]!);
+        var later = (string)(await _board.CallAsync("POST tokens", new { }, (string)first["token"]!))["token"]!;
+        await _board.CallAsync($"DELETE tokens/{first["id"]}", by: later);
+        await browser.SignInAsync(name, later);
+        await browser.GoAsync("/account");
+        await browser.SendAsync("#everywhere");
+        Assert.NotNull((await browser.SendAsync("main form", ("Name", name), ("Password", later))).QuerySelector("#remaining"));
+    }
+
+    [Fact]
+    public async Task A_token_that_outlasts_the_first_password_of_its_account_is_listed()
+    {
+        var (name, browser) = ($"Greeter {PageTests.Unique()}", _board.Browser());
+        await _board.CallAsync("POST tokens", new { account = name, label = "Greets" });
+        var code = (await _board.CallAsync($"POST accounts/{(await _board.AccountAsync(name)).Id}/reset"))["code"];
+        await browser.GoAsync($"/reset?code={code}");
+        await browser.SendAsync("#reset", ("Password", PlainBrowser.Password));
+        var page = await browser.SendAsync("main form", ("Name", name), ("Password", PlainBrowser.Password));
+        Assert.Equal("Greets", Assert.Single(page.QuerySelectorAll("#remaining b")).TextContent);
     }
 
     [Fact]

@@ -131,20 +131,30 @@ internal static class Delegation
                 .Select(Ids.Of),
         ];
 
-    /// <summary>The tokens of an account that outlast a reset: those of a program, and the first one of a first administrator. If that
-    /// was revoked and the account has no other sign-in method, the tokens that serve as its password take its place.</summary>
+    /// <summary>The tokens of an account that outlast a reset: those of a program, and those that a first administrator got from the ring
+    /// itself. If the account has no other sign-in method and none of them serves as its password, its own tokens that do stay too.
+    /// </summary>
     public static HashSet<Guid> Lasting(ChangeFeed feed, DbConnection connection, Guid account)
     {
-        var first = $"(SELECT MIN(o.id) FROM api_token o WHERE o.account_id = a.id AND {ValidId.Is("o.id")})";
-        var hasScopes =
-            "EXISTS (SELECT 1 FROM api_token_grant g WHERE g.token_id = t.id AND g.scopes NOT LIKE '%unrestricted' AND "
-            + $"{RowOrder.Grants.IsLatest("g")})";
+        // Only the cluster key creates a token without a session or another token.
+        var isByKey = feed.Has(CoreTables.Act)
+            ? "EXISTS (SELECT 1 FROM act x WHERE x.row_id = t.id AND x.account_id = a.id AND x.credential_id IS NULL)"
+            : "FALSE";
+        var isFirst = $"t.id = (SELECT MIN(o.id) FROM api_token o WHERE o.account_id = a.id AND {ValidId.Is("o.id")})";
+        var isRestored = $"t.node = {ImportedRow.Origin}";
         var sql = $"""
-            SELECT t.id FROM account a JOIN api_token t ON t.account_id = a.id
-            WHERE a.id = @me AND (NOT {IsPerson(feed, "AND s.id < t.id")}
-              OR {IsFounder} AND (t.id = {first} OR {IsRevoked(first)} AND NOT {HasSignInMethod} AND NOT {hasScopes}))
+            SELECT t.id, NOT {IsPerson(feed, "AND s.id < t.id")} OR {IsFounder} AND ({isFirst} OR {isRestored} OR {isByKey}) AS stays,
+              NOT {HasSignInMethod} AND NOT EXISTS (SELECT 1 FROM api_token_grant g
+                WHERE g.token_id = t.id AND g.scopes NOT LIKE '%unrestricted' AND {RowOrder.Grants.IsLatest("g")}) AS is_password,
+              EXISTS (SELECT 1 FROM decision d
+                WHERE d.subject_id = a.id AND d.property = '{DecisionProperty.Token}' AND d.value = LOWER(HEX(t.id))) AS is_given
+            FROM account a JOIN api_token t ON t.account_id = a.id WHERE a.id = @id
             """;
-        return [.. connection.QueryOnce<byte[]>(sql, account).Select(Ids.Of)];
+        var tokens = connection
+            .Query<(byte[] Id, bool Stays, bool IsPassword, bool IsGiven)>(sql, new { id = Ids.Bytes(account) })
+            .ToList();
+        var needsPassword = !tokens.Exists(token => token.Stays && token.IsPassword);
+        return [.. tokens.Where(t => t.Stays || (needsPassword && t.IsPassword && !t.IsGiven)).Select(token => Ids.Of(token.Id))];
     }
 
     /// <summary>The tokens that an account has created for other open accounts, and that are not revoked, the latest first.</summary>
