@@ -37,6 +37,11 @@ public sealed class EarlierVersionTests(AccessBoards boards)
         var history = (await _author.Browser.GoAsync($"/p/{post}")).QuerySelector($"#change-{post}")!;
         Assert.Contains("hidden from other readers", history.TextContent);
         Assert.Null(history.QuerySelector("form"));
+
+        // A program can still withdraw its choice, and repeat that call.
+        foreach (var hidden in new[] { true, false, false })
+            await _board.CallAsync($"PUT posts/{post}/versions/{post}", new { hidden }, _author.Token);
+        Assert.Equal("charlie", await SeenAsync(post, _reader));
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class VersionHiding(PostHistory history, DecisionReader log, Decis
         if (found.HiddenByReader is null)
             return Refusal.Forbidden(T["OnlyAuthorAndModerators"]);
         if (found.HiddenByReader == hidden)
-            return !hidden && found.IsHidden ? Refusal.Conflict(T["VersionStaysHidden"]) : await decisions.DecideAsync(user, null, []);
+            return !hidden && found.IsTakenBack ? Refusal.Conflict(T["VersionStaysHidden"]) : await decisions.DecideAsync(user, null, []);
         if (!hidden && await locks.WhyLockedAsync(post.Topic, user, cancel) is { } locked)
             return Refusal.Forbidden(locked);
         // Also the version that has saved the words, because a tick can be erased.
