@@ -1,4 +1,5 @@
 using System.Net;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Tests.Pages;
@@ -37,6 +38,23 @@ public sealed class ReportedConversationTests(AccessBoards boards)
 
         await ReportAsync(later);
         await AssertReadsAsync(true);
+    }
+
+    [Theory]
+    [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
+    public async Task The_log_keeps_what_a_moderator_did_to_another_message_but_not_what_a_participant_does_later(string engine)
+    {
+        await BeginAsync(engine);
+        var other = await WriteAsync("More");
+        await _board.CallAsync($"DELETE posts/{other}?reason=Rude", by: _mona.Token);
+        await CloseAsync(_report);
+        var later = await WriteAsync("Later");
+        await _board.WriteAsync(id => new NewDecision(id, later, DecisionProperty.Post, RevisionKind.Delete, _ann.Id, ""));
+
+        await AssertReadsAsync(false);
+        var log = await _board.TextAsync("GET decisions", by: _mona.Token);
+        Assert.Contains($"{other}", log);
+        Assert.DoesNotContain($"{later}", log);
     }
 
     [Fact]

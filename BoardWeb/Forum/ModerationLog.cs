@@ -171,9 +171,8 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
               AND x.property = '{DecisionProperty.Hidden}' AND x.author_id <> @me LIMIT 1
             """;
         var ofFiles = feed.Has(CoreTables.FileUse) ? $"({ofFile}), ({ofUnsent})" : "NULL";
-        // What moderators did about a report stays in the log when its conversation is closed to them again.
-        const string WasReported = "EXISTS (SELECT 1 FROM report r WHERE r.post_id = p.id)";
-        var ofPost = $"SELECT {WasReported} OR {MayRead("p.topic_id")} FROM post p WHERE p.id = {Post}";
+        var wasModerated = feed.Has(CoreTables.Participant) ? ReportedConversations.WasModerated("x", "p") : "FALSE";
+        var ofPost = $"SELECT {MayRead("p.topic_id")} OR {wasModerated} FROM post p WHERE p.id = {Post}";
         return $"COALESCE(({ofPost}), {ofFiles}, TRUE)";
 
         // Moderators read all channels, and a place can be a gallery.

@@ -17,7 +17,7 @@ internal static class KnownThings
             ["told-decision"] = s => s.Rows.Of("mention").Where(s.IsTold).Select(mention => mention["topic_id"]),
             ["moved-away"] = s => FormerPosts(s).Concat(MergedTopics(s)),
             ["former-channel"] = s => s.Rows.Of("topic").Select(SubjectOf).Where(s.SeesTopic).SelectMany(topic => PlacesOf(s.Rows, topic)),
-            ["reported-post"] = s => s.Rows.Of("report").Where(_ => s.Moderates).Select(report => report["post_id"]),
+            ["reported-post"] = s => s.Rows.Of("post").Where(post => s.Moderates && s.Rows.WasModerated(post)).Select(SubjectOf),
             ["replaced-answer"] = s => s.Rows.Of("accepted_answer").Where(a => s.SeesTopic(a["topic_id"])).Select(a => a["post_id"]),
         };
 

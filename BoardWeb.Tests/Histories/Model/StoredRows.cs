@@ -71,6 +71,14 @@ internal sealed class StoredRows(IEnumerable<Row> rows)
             Decided(report["id"], "handled") == "" && !IsRemoved(report) && !IsRemoved(Find("post", report["post_id"])!);
     }
 
+    /// <summary>The post was reported, or a report has let somebody into its conversation who has decided about it.</summary>
+    public bool WasModerated(Row post)
+    {
+        var people = With("participant", "topic_id", post["topic_id"]).Select(row => row["account_id"]).ToList();
+        var isByOther = people.Count > 0 && With("decision", "subject_id", post["id"]).Any(d => !people.Contains(d["author_id"]));
+        return (isByOther ? With("post", "topic_id", post["topic_id"]) : [post]).Any(told => With("report", "post_id", told["id"]).Any());
+    }
+
     /// <summary>The decision with which the present sharing of a post or of one of its copies began; null if it is not shared.</summary>
     public Row? Sharing(Row post)
     {

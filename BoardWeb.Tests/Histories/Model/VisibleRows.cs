@@ -193,8 +193,8 @@ internal sealed partial class VisibleRows
     {
         if (_rows.Find("account", id) is not null)
             return _sight.Moderates || id == _sight.Me || !OfStanding.Contains(property);
-        if (_rows.Find("post", id) is not null)
-            return _sight.SeesPost(id) || (_sight.Moderates && _rows.With("report", "post_id", id).Any());
+        if (_rows.Find("post", id) is { } post)
+            return _sight.SeesPost(id) || (_sight.Moderates && _rows.WasModerated(post));
         if (_rows.Find("report", id) is { } report)
             return _sight.Moderates || _sight.HandlesReportsOf(report["post_id"]);
         if (_rows.Find("file", id) is not null)

@@ -19,6 +19,15 @@ internal static class ReportedConversations
     /// <summary>An SQL condition: the row of <c>participant</c> with this alias counts.</summary>
     public static string Counts(string row) => $"({row}.account_id <> {Moderators} OR NOT {HasEnded($"{row}.topic_id")})";
 
+    /// <summary>An SQL condition for a decision on a message or its report: it stays in the log when the reports are closed. Either this
+    /// message was reported, or another one was, and let the decision's author in.</summary>
+    public static string WasModerated(string decision, string post) =>
+        HasReport(
+            $"{post}.topic_id",
+            $"(told.id = {post}.id OR NOT EXISTS (SELECT 1 FROM participant own "
+                + $"WHERE own.topic_id = {post}.topic_id AND own.account_id = {decision}.author_id))"
+        );
+
     /// <summary>The conversations whose readers these new rows can change.</summary>
     public static async Task<List<Guid>> ChangedByAsync(BoardDatabase database, IEnumerable<RowChange> changes, CancellationToken cancel) =>
         changes.Select(ReportOf).OfType<Guid>().ToList() is [_, ..] reports
