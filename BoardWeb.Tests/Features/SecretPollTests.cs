@@ -2,6 +2,7 @@ using System.Text.Json;
 using Connect.BoardWeb.Features.Polls;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Importers.Transfer;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
@@ -28,12 +29,12 @@ public sealed class SecretPollTests(MariaDbStage ring)
         Assert.Equal(before, await ShownAsync());
         Assert.Equal(NoResult, await poll.ResultAsync());
         Assert.Equal("Coffee", (await bob.Browser.GoAsync($"/t/{poll.Topic}")).QuerySelector(".poll .own .text")!.TextContent);
-        Assert.False(await IsExportedAsync());
+        Assert.Equal((false, true), await ExportedAsync());
 
         await JsonAsync(ann.Api.PostAsync($"{poll.Address}/close", null));
         Assert.Equal("1: Tea 0, Coffee 1, Water 0", await poll.ResultAsync());
         Assert.Contains("1 person voted", await ShownAsync());
-        Assert.True(await IsExportedAsync());
+        Assert.Equal((true, false), await ExportedAsync());
 
         async Task<string> ShownAsync()
         {
@@ -44,10 +45,14 @@ public sealed class SecretPollTests(MariaDbStage ring)
             return shown;
         }
 
-        async Task<bool> IsExportedAsync() =>
-            (await admin.GetStringAsync("/api/v1/export"))
-                .Split('\n')
-                .Any(line => line.Contains($"{poll.Post}") && line.Contains("totals"));
+        async Task<(bool HasTotals, bool IsNamedAsOpen)> ExportedAsync()
+        {
+            var lines = (await admin.GetStringAsync("/api/v1/export")).TrimEnd().Split('\n');
+            return (
+                lines.Any(line => line.Contains($"{poll.Post}") && line.Contains("totals")),
+                ExportCheck.Lacks(JsonElement.Parse(lines[^1])).Any(note => note.Contains($"{poll.Post}"))
+            );
+        }
     }
 
     [Fact]

@@ -88,9 +88,10 @@ internal static class ExportVerb
                         File.Move(part, file, overwrite: false);
                     }
                 );
-                if (!mbox)
-                    await parse.InvocationConfiguration.Error.WriteLineAsync(LeftOut);
-                if (!mbox && ExportCheck.IncompleteFiles(LastLine(tail)) is { } warning)
+                if (mbox)
+                    return ExitCodes.Done;
+                await parse.InvocationConfiguration.Error.WriteLineAsync(LeftOut);
+                foreach (var warning in ExportCheck.Lacks(LastLine(tail)))
                     await parse.InvocationConfiguration.Error.WriteLineAsync($"Warning: {warning}");
                 return ExitCodes.Done;
             }

@@ -64,11 +64,17 @@ internal sealed class ExportCheck(ImportReport report, Func<string, Guid, bool>?
         }
     }
 
-    /// <summary>What the last line of an export says about files that lack their contents; null if there are none.</summary>
-    public static string? IncompleteFiles(JsonElement end) =>
-        Field(end, "incompleteFiles", JsonValueKind.Array) is { } ids
-            ? $"The exported board lacked the contents of at least these files: {string.Join(", ", ids.EnumerateArray())}."
-            : null;
+    /// <summary>What the last line of an export says that it lacks.</summary>
+    public static IEnumerable<string> Lacks(JsonElement end)
+    {
+        if (IdsIn("incompleteFiles") is { } files)
+            yield return $"The exported board lacked the contents of at least these files: {files}.";
+        if (IdsIn("openSecretPolls") is { } posts)
+            yield return $"The export lacks the votes of open secret polls, at least in these posts: {posts}. "
+                + "After an import, people must vote again. To keep a result, close its poll and export again.";
+
+        string? IdsIn(string field) => Field(end, field, JsonValueKind.Array) is { } ids ? string.Join(", ", ids.EnumerateArray()) : null;
+    }
 
     /// <summary>Takes the next line that is not empty.</summary>
     /// <returns>Its type; null if it has none.</returns>
@@ -129,7 +135,7 @@ internal sealed class ExportCheck(ImportReport report, Func<string, Guid, bool>?
         {
             if (Number(item, "objects") is { } said && said != _objects)
                 Fault(offset, $"The export should have {said:N0} objects, but it has {_objects:N0}.");
-            if (IncompleteFiles(item) is { } note)
+            foreach (var note in Lacks(item))
                 report.Note(offset, note);
             (_isOpen, _hasEnded, _objects) = (false, true, 0);
         }

@@ -12,7 +12,8 @@ using Dapper;
 
 namespace Connect.BoardWeb.Features.Polls;
 
-/// <summary>Adds the results of closed secret polls to the export of the board, which contains none of their votes.</summary>
+/// <summary>Adds the results of closed secret polls to the export of the board, which contains none of their votes. It names all
+/// open ones, also those without a vote: otherwise it would tell when the first one is cast.</summary>
 internal sealed class SecretTotals(ChangeFeed feed, MergedAccounts merged, TimeProvider time) : IExportPart
 {
     /// <summary>The number of polls whose votes one statement counts.</summary>
@@ -28,16 +29,19 @@ internal sealed class SecretTotals(ChangeFeed feed, MergedAccounts merged, TimeP
         ORDER BY x.post_id LIMIT {PagePolls}
         """;
 
-    public (IReadOnlyList<NewRow> Rows, Guid? Next) Read(DbConnection connection, Guid after)
+    public (IReadOnlyList<NewRow> Rows, Guid? Next) Read(DbConnection connection, Guid after, ISet<(string Field, Guid Id)> lacking)
     {
         if (
             !feed.Has(CoreTables.SecretVote)
             || connection.Query<byte[]>(Sql, new { after = Ids.Bytes(after) }).AsList() is not [.., var last] posts
         )
             return ([], null);
+        var now = time.GetUtcNow();
+        var byClosed = PollTable.Read(connection, feed, merged, posts.Select(Ids.Of)).ToLookup(found => found.Poll.IsClosedAt(now));
+        lacking.UnionWith(byClosed[false].Where(found => !found.Poll.IsRemoved).Select(found => ("openSecretPolls", found.Poll.Post)));
         var rows =
-            from found in PollTable.Read(connection, feed, merged, posts.Select(Ids.Of))
-            where found.Poll is { HasOnlyTotals: false, Voters: > 0 } && found.Poll.IsClosedAt(time.GetUtcNow())
+            from found in byClosed[true]
+            where found.Poll is { HasOnlyTotals: false, Voters: > 0 }
             orderby found.Poll.Post
             select PollTable.TotalsRow(IdOf(found.Poll, found.Latest), found.Poll);
         return ([.. rows], Ids.Of(last));

@@ -42,7 +42,7 @@ public sealed class BoardExport(
     /// <summary>The number of rows in a page.</summary>
     private const int PageRows = 200;
 
-    /// <summary>The last line names at most this many files whose contents are missing.</summary>
+    /// <summary>The last line has at most this many ids in each list of what the export lacks.</summary>
     private const int MaxNamed = 20;
 
     /// <summary>The number of rows that one query searches for an author, because authors have no index.</summary>
@@ -100,8 +100,8 @@ public sealed class BoardExport(
             header[BoardImport.FormulasField] = true;
         await LineAsync(header);
         var objects = 0L;
-        HashSet<Guid> incomplete = [],
-            versions = [];
+        HashSet<(string Field, Guid Id)> lacking = [];
+        HashSet<Guid> versions = [];
         Dictionary<Guid, bool> pictures = [];
         var mergedParts = author is { } own ? merged.PartsOf(own) : [];
         var uploaders = !onlyShared && (author ?? reader.Participant) is { } me ? merged.WithParts(me, isPrivate: true) : [];
@@ -127,15 +127,15 @@ public sealed class BoardExport(
         if (author is not null && !onlyShared)
             await PersonalAsync([.. uploaders]);
         var end = new JsonObject { ["type"] = BoardImport.End, ["objects"] = objects };
-        if (incomplete.Count > 0)
-            end["incompleteFiles"] = new JsonArray([.. incomplete.Take(MaxNamed).Select(id => (JsonNode)id)]);
+        foreach (var ids in lacking.GroupBy(lack => lack.Field, lack => lack.Id))
+            end[ids.Key] = new JsonArray([.. ids.TakeLast(MaxNamed).Select(id => (JsonNode)id)]);
         await LineAsync(end);
 
         string Spared(Table table, bool isShared) => isShared ? $" AND {duplicates.Spares(table)}" : "";
 
         (IReadOnlyList<NewRow>, Guid?) Computed(DbConnection connection, IExportPart part, Guid after)
         {
-            var page = part.Read(connection, after);
+            var page = part.Read(connection, after, lacking);
             return (duplicates.OfKeptPosts(connection, page.Rows), page.Next);
         }
 
@@ -207,7 +207,7 @@ public sealed class BoardExport(
             await foreach (var page in contents.PagesAsync(file, type, named, cancel))
             {
                 if (page is null)
-                    incomplete.Add(file);
+                    lacking.Add(("incompleteFiles", file));
                 else
                     await RowsAsync(page);
             }

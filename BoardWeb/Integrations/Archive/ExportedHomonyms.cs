@@ -19,7 +19,7 @@ internal sealed class ExportedHomonyms : IExportPart
         """;
 
     /// <remarks>A decision has the id of its account, so that each export has the same one.</remarks>
-    public (IReadOnlyList<NewRow> Rows, Guid? Next) Read(DbConnection connection, Guid after)
+    public (IReadOnlyList<NewRow> Rows, Guid? Next) Read(DbConnection connection, Guid after, ISet<(string Field, Guid Id)> lacking)
     {
         List<Guid> accounts = [.. connection.Query<byte[]>(Sql, new { after = Ids.Bytes(after) }).Select(Ids.Of)];
         List<NewRow> rows = [.. accounts.Select(id => new NewDecision(id, id, AccountProperty.Homonym, "", id, ""))];

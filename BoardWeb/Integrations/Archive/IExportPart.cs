@@ -9,5 +9,7 @@ public interface IExportPart
 {
     /// <summary>A page of rows, and the cursor of the next page; null at the end.</summary>
     /// <param name="after">The cursor; the empty id for the first page.</param>
-    (IReadOnlyList<NewRow> Rows, Guid? Next) Read(DbConnection connection, Guid after);
+    /// <param name="lacking">Takes the ids of things that the export has only in part, each with the field of its last line that lists
+    /// them.</param>
+    (IReadOnlyList<NewRow> Rows, Guid? Next) Read(DbConnection connection, Guid after, ISet<(string Field, Guid Id)> lacking);
 }
