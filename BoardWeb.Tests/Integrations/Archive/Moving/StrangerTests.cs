@@ -88,7 +88,15 @@ public sealed class StrangerTests
         await using var board = await NewBoard.StartAsync();
         using var api = board.Node.Client(board.Token);
         await ChooseAsync(api, new { membersOnly = true, signUp = "invitation" });
-        await ChooseAsync(api, new { membersOnly = false, signUp = "everybody" });
+        await ChooseAsync(
+            api,
+            new
+            {
+                membersOnly = false,
+                signUp = "everybody",
+                allowMoreReaders = true,
+            }
+        );
         var (open, closed) = (await ExportAsync(board, "open"), Path.Combine(board.Server.Folder, "closed.jsonl"));
 
         await using (var source = await NewBoard.StartAsync())
