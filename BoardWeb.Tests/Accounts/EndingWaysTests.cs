@@ -134,7 +134,7 @@ public sealed partial class EndingWaysTests(AccessBoards boards) : IAsyncLifetim
     }
 
     [Fact]
-    public async Task An_account_whose_only_password_is_a_later_token_is_not_locked_out()
+    public async Task An_account_whose_only_password_is_a_later_token_keeps_it_until_a_reset()
     {
         var (name, browser) = ($"Alice {PageTests.Unique()}", _board.Browser());
         var first = await _board.CallAsync("POST tokens", new { account = name });
@@ -145,6 +145,11 @@ public sealed partial class EndingWaysTests(AccessBoards boards) : IAsyncLifetim
         await browser.GoAsync("/account");
         await browser.SendAsync("#everywhere");
         Assert.NotNull((await browser.SendAsync("main form", ("Name", name), ("Password", later))).QuerySelector("#remaining"));
+
+        var code = (await _board.CallAsync($"POST accounts/{(await _board.AccountAsync(name)).Id}/reset"))["code"];
+        await browser.GoAsync($"/reset?code={code}");
+        await browser.SendAsync("#reset", ("Password", PlainBrowser.Password));
+        Assert.Equal(HttpStatusCode.Unauthorized, await _board.StatusAsync("GET tokens", by: later));
     }
 
     [Fact]

@@ -44,8 +44,8 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
         );
 
     /// <inheritdoc cref="Delegation.Lasting"/>
-    public Task<HashSet<Guid>> LastingAsync(Guid account, CancellationToken cancel) =>
-        database.ReadAsync(c => Delegation.Lasting(feed, c, account), cancel);
+    public Task<HashSet<Guid>> LastingAsync(Guid account, bool getsPassword, CancellationToken cancel) =>
+        database.ReadAsync(c => Delegation.Lasting(feed, c, account, getsPassword), cancel);
 
     /// <summary>The tokens that an account has created for other open accounts, and that are not revoked.</summary>
     public Task<List<GivenToken>> GivenByAsync(Guid giver, CancellationToken cancel) =>

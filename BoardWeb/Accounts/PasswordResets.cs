@@ -66,7 +66,7 @@ public sealed class PasswordResets(
         // The password changes last. If an earlier step fails, the code can be used again.
         if (resetsAll)
             await factors.TurnOffAsync(account.Id, cancel);
-        return await registration.SetPasswordAsync(account.Id, password, Ending.Everything, cancel);
+        return await registration.SetPasswordAsync(account.Id, password, Ending.Reset, cancel);
     }
 
     /// <summary>The account whose password a code can change; null if the code is invalid, expired or already used.</summary>

@@ -21,7 +21,7 @@ public sealed class RemainingWays(AccountReader accounts, PasskeyService passkey
 {
     public async Task<WaysToReview> OfAsync(Guid account, CancellationToken cancel)
     {
-        var lasting = await tokens.LastingAsync(account, cancel);
+        var lasting = await tokens.LastingAsync(account, getsPassword: false, cancel);
         // A reset can make an account a person's. The tokens that it had as a program have outlasted that.
         var revoked = (await accounts.FindAsync(account, cancel))?.State[DecisionProperty.SecretsRevoked]?.Id;
         return new(

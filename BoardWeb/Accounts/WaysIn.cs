@@ -14,6 +14,9 @@ public enum Ending
 
     /// <summary>All that somebody can have got with a session or the password, except the <see cref="RemainingWays"/>.</summary>
     Everything,
+
+    /// <summary>The same for an account that gets a new password, and so needs no token to sign in.</summary>
+    Reset,
 }
 
 /// <summary>
@@ -34,10 +37,11 @@ public sealed class WaysIn(AccountTokens tokens, IEnumerable<IFurtherTokens> fur
         CancellationToken cancel
     )
     {
-        var kept = ending == Ending.Everything ? await tokens.LastingAsync(account, cancel) : [];
+        var endsAll = ending is Ending.Everything or Ending.Reset;
+        var kept = endsAll ? await tokens.LastingAsync(account, getsPassword: ending == Ending.Reset, cancel) : [];
         var revocations = await RevocationsAsync(cancel);
         // Otherwise the nodes of two releases would refuse each other's links.
-        var changesBasis = ending == Ending.Everything && writes.AllHave(CredentialKinds.Step);
+        var changesBasis = endsAll && writes.AllHave(CredentialKinds.Step);
         var result = await writes.WriteAsync(new(next => [.. more(next), .. revocations.Select(row => row(next())), .. Decisions(next)]));
         for (var round = 0; round < MaxRounds && await RevocationsAsync(CancellationToken.None) is [_, ..] late; round++)
             result = await writes.WriteAsync(new(next => late.ConvertAll(row => row(next()))));

@@ -134,7 +134,8 @@ internal static class Delegation
     /// <summary>The tokens of an account that outlast a reset: those of a program, and those that a first administrator got from the ring
     /// itself. If the account has no other sign-in method and none of them serves as its password, its own tokens that do stay too.
     /// </summary>
-    public static HashSet<Guid> Lasting(ChangeFeed feed, DbConnection connection, Guid account)
+    /// <param name="getsPassword">The account is about to get a password, so it needs no token as one.</param>
+    public static HashSet<Guid> Lasting(ChangeFeed feed, DbConnection connection, Guid account, bool getsPassword)
     {
         // Only the cluster key creates a token without a session or another token.
         var isByKey = feed.Has(CoreTables.Act)
@@ -153,7 +154,7 @@ internal static class Delegation
         var tokens = connection
             .Query<(byte[] Id, bool Stays, bool IsPassword, bool IsGiven)>(sql, new { id = Ids.Bytes(account) })
             .ToList();
-        var needsPassword = !tokens.Exists(token => token.Stays && token.IsPassword);
+        var needsPassword = !getsPassword && !tokens.Exists(token => token.Stays && token.IsPassword);
         return [.. tokens.Where(t => t.Stays || (needsPassword && t.IsPassword && !t.IsGiven)).Select(token => Ids.Of(token.Id))];
     }
 
