@@ -52,8 +52,9 @@ public static class DaemonHost
         var settings = NodeSettings.Load(settingsPath);
         DamagedState.Review(settings.Resolve(settings.StateFolder));
         await using var app = Build(settings);
-        NoteProviders(settings, app.Logger);
-        var members = new MembershipStore(settings.Resolve(settings.StateFolder)).Load(out _);
+        var store = new MembershipStore(settings.Resolve(settings.StateFolder));
+        NoteProviders(settings, hasRun: File.Exists(store.Path), app.Logger);
+        var members = store.Load(out _);
         await app.Services.GetRequiredService<ClockCheck>().CompareAtStartAsync(members, cancel);
         await app.RunAsync(cancel);
         return 0;
@@ -106,13 +107,14 @@ public static class DaemonHost
     }
 
     /// <summary>A full disk must not keep the daemon from starting. The next start tries again.</summary>
-    private static void NoteProviders(NodeSettings settings, ILogger log)
+    /// <param name="hasRun">False for a new node, which cannot know since when the board has had a provider.</param>
+    private static void NoteProviders(NodeSettings settings, bool hasRun, ILogger log)
     {
         var file = new StateFile<EarlierProviders>(settings.Resolve(settings.StateFolder), EarlierProviders.FileName);
         try
         {
             if (file.Current is null)
-                file.Write(EarlierProviders.Of(settings));
+                file.Write(hasRun ? EarlierProviders.Of(settings) : new(default, []));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

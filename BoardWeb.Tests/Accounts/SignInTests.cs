@@ -63,7 +63,8 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
                 )
                 .Single()
         );
-        var issuer = site == "example" ? stage.Issuer.Url : "https://www.facebook.com";
+        // The fake is at another address than Facebook, so it does not get Facebook's links.
+        var issuer = site == "example" ? stage.Issuer.Url : $"{stage.Facebook.Url.TrimEnd('/')}\nhttps://www.facebook.com";
         Assert.Equal(
             (site, Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{issuer}\n{subject}")))),
             ((string)kept.provider, Convert.ToHexString((byte[])kept.subject_hash))

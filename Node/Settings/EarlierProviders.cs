@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Connect.Node.Settings;
 
 /// <summary>The sign-in providers of a node that share links without <see cref="SignInSettings.SeparateLinks"/>, as they did up to
-/// 0.1.3173. The daemon notes them once, at its first start, so a provider that is added later is not among them.</summary>
+/// 0.1.3173. The daemon notes them once, at the upgrade, so a provider that is added later is not among them.</summary>
 /// <param name="Until">The time of that start. Later links are not shared.</param>
 /// <param name="Sites">Each <see cref="SignInSettings.Site"/>, which a new name does not change.</param>
 public sealed record EarlierProviders(DateTimeOffset Until, string[] Sites)
