@@ -492,7 +492,8 @@ public sealed class Posting(
     /// it.</summary>
     private async Task<byte?> MarkAsync(ClaimsPrincipal user, PostView post, string body, bool asCoauthor, CancellationToken cancel)
     {
-        var takesOut = user.MayIn(Right.EditText, post.Channel) && !CoauthorMark.OnlyAdds(post.Body, body);
+        var onlyAdds = CoauthorMark.OnlyAdds(post.Body, body) || CoauthorMark.OnlyAdds(post.Source, body);
+        var takesOut = user.MayIn(Right.EditText, post.Channel) && !onlyAdds;
         if (asCoauthor)
             return takesOut ? CoauthorMark.TakesOut : CoauthorMark.Contributes;
         if (!takesOut || AuthorOf(user) != post.AuthorId)
