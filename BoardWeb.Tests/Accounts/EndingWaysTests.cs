@@ -247,7 +247,7 @@ public sealed partial class EndingWaysTests(AccessBoards boards) : IAsyncLifetim
                 "An API token was created for your account",
                 "administrator created an API token for your account",
                 "A passkey was added to your account",
-                "A sign-in at another site was linked to your account",
+                "An account at another site was linked to your account",
                 "Your account has a new password",
                 "Two-factor authentication was set up for your account",
                 "Two-factor authentication was turned off for your account",
