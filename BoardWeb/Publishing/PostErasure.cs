@@ -10,7 +10,6 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.BoardWeb.Publishing;
 
@@ -115,20 +114,9 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
     private static List<Guid> TopicsBegunBy(DbConnection connection, IReadOnlyList<Guid> posts) =>
         [
             .. from post in StoredRows.OfPosts(connection, posts)
-            where FirstPost.Of(connection, post.Place) == post.Id || CameWithTopic(connection, post)
+            where FirstPost.Of(connection, post.Place) == post.Id || FirstPost.CameWithTopic(connection, post.Id)
             from topic in StoredRows.OfTopics(connection, post.Place)
             where topic.Author == post.Author
             select topic.Id,
         ];
-
-    /// <summary>Such a post is no longer the first one if an older one was moved in. A split topic came with no new post.</summary>
-    private static bool CameWithTopic(DbConnection connection, StoredRow post) =>
-        connection.ExecuteScalar<bool>(
-            $"""
-            SELECT EXISTS ({ErasureSql.TopicsOfFirstPosts}
-              AND p.id = (SELECT MIN(m.id) FROM post m WHERE m.topic_id = t.id AND m.id >= t.id)
-              AND NOT EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = t.id AND d.property = '{DecisionProperty.SplitFrom}'))
-            """,
-            new { subjects = new[] { Ids.Bytes(post.Id) } }
-        );
 }

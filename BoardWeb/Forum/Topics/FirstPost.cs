@@ -1,7 +1,9 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Forum.Topics;
@@ -38,4 +40,16 @@ public static class FirstPost
             ? []
             : [.. connection.Query<byte[]?>(sql, new { topics = topics.Select(Ids.Bytes) }).OfType<byte[]>().Select(Ids.Of)];
     }
+
+    /// <summary>Whether a post was written together with its topic. It is no longer the first one if an older one was moved in. A split
+    /// topic came with no new post.</summary>
+    public static bool CameWithTopic(DbConnection connection, Guid post) =>
+        connection.ExecuteScalar<bool>(
+            $"""
+            SELECT EXISTS ({ErasureSql.TopicsOfFirstPosts}
+              AND p.id = (SELECT MIN(m.id) FROM post m WHERE m.topic_id = t.id AND m.id >= t.id)
+              AND NOT EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = t.id AND d.property = '{DecisionProperty.SplitFrom}'))
+            """,
+            new { subjects = new[] { Ids.Bytes(post) } }
+        );
 }
