@@ -207,7 +207,7 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
         var id = kind == "groups" ? $"{(await _board.CallAsync("POST groups", group))["id"]}" : await _board.ChannelAsync("moderators");
         await _board.CallAsync($"PATCH {kind}/{id}", new Dictionary<string, string> { [words] = $"Secret {id}" });
         await _board.CallAsync($"PATCH {kind}/{id}", new Dictionary<string, string> { [words] = "Plain" }, eve.Token);
-        await _board.CallAsync($"PATCH {kind}/{id}", new Dictionary<string, string> { [readers] = "members" });
+        await _board.CallAsync($"PATCH {kind}/{id}", new Dictionary<string, object> { [readers] = "members", ["allowMoreReaders"] = true });
         await ada.Browser.GoAsync($"/admin/rewind?person={eve.Id}&since=2020-01-01T00:00");
         await ada.Browser.SendAsync("#rewind");
         Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);

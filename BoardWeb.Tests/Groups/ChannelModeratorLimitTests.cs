@@ -186,7 +186,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         await _ann.Api.ExpectAsync(422, "POST decisions", $"{{'action':'show','ids':['{hidden}']}}");
         await _ann.Api.ExpectAsync(422, "POST decisions", $"{{'action':'restore','ids':['{post}']}}");
         await _ann.Api.ExpectAsync(200, $"PATCH topics/{hidden}", "{'hidden':false,'allowMoreReaders':true}");
-        await _ann.Api.ExpectAsync(200, $"POST posts/{post}/restore", "{}");
+        await _ann.Api.ExpectAsync(200, $"POST posts/{post}/restore?allowMoreReaders=true", "{}");
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         var topic = await stage.TopicInAsync(await stage.ChannelWithAsync("'audience':'moderators'"));
         var post = (await stage.AdminAsync($"POST topics/{topic}/posts", "{'body':'About Ann'}"))["id"];
         await stage.AdminAsync($"DELETE posts/{post}");
-        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'hidden':true,'channel':'{_own}'}}");
+        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'hidden':true,'channel':'{_own}','allowMoreReaders':true}}");
         using var mia = await Reader.NewAsync(stage);
         await stage.AdminAsync($"PUT accounts/{mia.Account.Id}/role", "{'role':'moderator'}");
         await stage.A.StepAsync();

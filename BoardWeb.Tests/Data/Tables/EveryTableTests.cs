@@ -86,9 +86,9 @@ public sealed class EveryTableTests : IDisposable
     private async Task OwnersGetTheirRowsWithoutSecretsAsync(Guid owner, List<NewRow> rows)
     {
         const string Texts =
-            "api_token.label attention.level begun_session.userAgent digest_choice.frequency digest_sent.outcome draft.about draft.body "
-            + "draft.place draft.title external_login.provider mail_address.address mail_choice.language mail_pause.what "
-            + "mailing_sent.outcome passkey.label push_device.language";
+            "address_request.address api_token.label attention.level begun_session.userAgent digest_choice.frequency digest_sent.outcome "
+            + "draft.about draft.body draft.place draft.title external_login.provider mail_address.address mail_choice.language "
+            + "mail_pause.what mailing_sent.outcome passkey.label push_device.language";
         var personal = await ExportAsync(owner, personal: true);
         Assert.Equal(rows.Where(r => PersonalData.Includes(r.Table)).Select(r => r.Id).Order(), personal.Keys.Order());
         Assert.Empty(await ExportAsync(owner, onlyShared: true, personal: true));
