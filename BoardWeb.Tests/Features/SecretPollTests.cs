@@ -96,6 +96,20 @@ public sealed class SecretPollTests(MariaDbStage ring)
     }
 
     [Fact]
+    public async Task The_page_asks_before_it_closes_one()
+    {
+        using var ann = await SignedUp.OnAsync(ring.A);
+        var form = $"/p/{(await TestPoll.NewAsync(ring, ann, secret: true)).Post}/poll/edit";
+        await ann.Browser.GoAsync(form);
+        Assert.Contains("cannot be reopened", (await ann.Browser.SendAsync("#close")).QuerySelector("main")!.TextContent);
+        Assert.NotNull((await ann.Browser.GoAsync(form)).QuerySelector("#close"));
+
+        await ann.Browser.SendAsync("#close");
+        await ann.Browser.SendAsync("main form[method=post]");
+        Assert.Null((await ann.Browser.GoAsync(form)).QuerySelector("#close"));
+    }
+
+    [Fact]
     public async Task Neither_reopening_nor_a_new_time_nor_an_import_nor_a_rewind_opens_a_closed_poll()
     {
         using var ann = await SignedUp.OnAsync(ring.A);

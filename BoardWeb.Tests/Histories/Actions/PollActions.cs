@@ -44,7 +44,7 @@ internal static class PollActions
     {
         var poll = AnyPoll(s, poll => !poll.IsClosed);
         var call = s.Either($"POST /api/v1/posts/{poll.Post.Id}/poll/close", $"POST /p/{poll.Post.Id}/poll/edit?handler=close");
-        await s.SendAsync(Editor(s, poll), call);
+        await s.SendAsync(Editor(s, poll), call, ("confirmed", call.Format.Contains("handler", StringComparison.Ordinal) ? true : null));
         poll.IsClosed = true;
     }
 

@@ -35,7 +35,9 @@ public sealed class EditPollModel(PostReader posts, TopicLocks locks, TimeProvid
         return Written(Post.Address, invalid ?? await Writer.SaveAsync(User, Post, body! with { DiscardVotes = discardVotes }, cancel));
     }
 
-    public async Task<IActionResult> OnPostCloseAsync() => Written(Post.Address, await Writer.CloseAsync(User, Post, true));
+    public async Task<IActionResult> OnPostCloseAsync() =>
+        (_whyNot is null && Poll is { IsSecret: true } poll && !IsClosed ? AskUnlessConfirmed(ClosingOf(poll)) : null)
+        ?? Written(Post.Address, await Writer.CloseAsync(User, Post, true));
 
     public async Task<IActionResult> OnPostReopenAsync() => Written(Post.Address, await Writer.CloseAsync(User, Post, false));
 
@@ -53,6 +55,8 @@ public sealed class EditPollModel(PostReader posts, TopicLocks locks, TimeProvid
         Form = form with { StaysSecret = Poll.LastOf(post)?.IsSecret == true };
         return true;
     }
+
+    private static Question ClosingOf(Poll poll) => new(T["Polls.Close"], T["Polls.CloseEffect", poll.Question], T["Polls.Close"]);
 
     /// <summary>It does not count the votes, because that number can be secret.</summary>
     private static Question RemovalOf(Poll poll) =>
