@@ -101,11 +101,11 @@ public sealed class SecretPollTests(MariaDbStage ring)
         using var ann = await SignedUp.OnAsync(ring.A);
         var form = $"/p/{(await TestPoll.NewAsync(ring, ann, secret: true)).Post}/poll/edit";
         await ann.Browser.GoAsync(form);
-        Assert.Contains("cannot be reopened", (await ann.Browser.SendAsync("#close")).QuerySelector("main")!.TextContent);
+        Assert.Contains("cannot be reopened", (await ann.Browser.SendAsync("#close")).QuerySelector("#confirm")!.TextContent);
         Assert.NotNull((await ann.Browser.GoAsync(form)).QuerySelector("#close"));
 
         await ann.Browser.SendAsync("#close");
-        await ann.Browser.SendAsync("main form[method=post]");
+        await ann.Browser.SendAsync("#confirm", ("Confirmed", "true"));
         Assert.Null((await ann.Browser.GoAsync(form)).QuerySelector("#close"));
     }
 
