@@ -72,7 +72,7 @@ public sealed class BackupPageTests
             }
         );
         Assert.Contains("stay in the bucket as old versions", Text(await owner.GoAsync("/admin/backups"), "#settings"));
-        Assert.Matches("(?s)keep erased posts.*9f2c41d0", Text(await owner.GoAsync("/admin/backups"), "#protection"));
+        Assert.Matches("(?s)still have erased posts.*9f2c41d0", Text(await owner.GoAsync("/admin/backups"), "#protection"));
 
         using var member = new PlainBrowser(node.Url);
         await member.SignUpAsync("Ann");
