@@ -56,12 +56,12 @@ public sealed class EditPollModel(PostReader posts, TopicLocks locks, TimeProvid
         return true;
     }
 
-    private static Question ClosingOf(Poll poll) => new(T["Polls.Close"], T["Polls.CloseEffect", poll.Question], T["Polls.Close"]);
+    private static Question ClosingOf(Poll poll) =>
+        new(T["Polls.Close"], T["Polls.CloseEffect", poll.Question], T["Polls.Close"]) { Version = VersionOf(poll) };
 
     /// <summary>It does not count the votes, because that number can be secret.</summary>
     private static Question RemovalOf(Poll poll) =>
-        new(T["Polls.Remove"], T["Polls.RemoveEffect", poll.Question], T["Polls.Remove"])
-        {
-            Version = string.Join(' ', poll.Choices.Select(choice => choice.Id).Prepend($"{poll.Begin}")),
-        };
+        new(T["Polls.Remove"], T["Polls.RemoveEffect", poll.Question], T["Polls.Remove"]) { Version = VersionOf(poll) };
+
+    private static string VersionOf(Poll poll) => string.Join(' ', poll.Choices.Select(choice => choice.Id).Prepend($"{poll.Begin}"));
 }
