@@ -65,7 +65,7 @@ public sealed partial class OurPeopleTests
         Assert.Contains("guests", page.QuerySelector(".claim-warning")!.TextContent);
         Assert.Equal("acct", page.QuerySelector("#claim-try-cloud")!.GetAttribute("value"));
         var refused = await Admin.SendAsync("#try-cloud", ("Claim", "tid"), ("Accepted", Tenant));
-        Assert.Contains("Use acct", refused.QuerySelector("#refusal")!.TextContent);
+        Assert.Contains("Use the claim acct", refused.QuerySelector("#refusal")!.TextContent);
     }
 
     [Theory]
