@@ -11,6 +11,9 @@ public static class BoardSchema
     /// <summary>The table of heartbeats. It is replicated, but no content of the board: its rows change all the time.</summary>
     public const string Heartbeat = "heartbeat";
 
+    /// <summary>The step that all members need before a node serves. Code assumes the tables of the steps up to it.</summary>
+    public const int Floor = 29;
+
     /// <summary>The step that creates <see cref="Heartbeat"/>.</summary>
     public const int HeartbeatStep = 2;
 
