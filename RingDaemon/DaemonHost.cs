@@ -247,14 +247,13 @@ public static class DaemonHost
             .AddSingleton<StandingInvitation>()
             .AddSingleton<PeerEnrollment>()
             .AddSingleton(p => ActivatorUtilities.CreateInstance<UpgradeLock>(p).Running(ReleaseVersion.Current))
+            .AddSingleton<NeededReleaseFile>()
             .AddSingleton<JoinCalls>()
             .AddSingleton<IJoinCalls>(p => p.GetRequiredService<JoinCalls>());
         services.AddSingleton<RingJoin>().AddHostedService(p => p.GetRequiredService<RingJoin>());
         services.AddSingleton(p =>
             RingCommands.Of(settings).ForMembers(name => p.GetRequiredService<IMembership>().Current.Find(name)?.Facts.IsForeground)
         );
-        if (Installation.IsForeground)
-            services.AddHostedService<RestrictionNote>();
         services
             .AddSingleton(_ => new ForeignDataWatch(
                 async cancel =>
@@ -327,11 +326,9 @@ public static class DaemonHost
             p.GetRequiredService<IAudit>()
         )
         {
-            // An upgrade can be rolled back until its end, also when the last node has the step already.
-            MayBegin = restriction =>
-                p.GetRequiredService<RingAgent>().Report.Writable
-                && p.GetRequiredService<IMembership>().Current.SchemaStep >= RestrictionKind.StepOf(restriction)
-                && p.GetRequiredService<UpgradeLock>().Journal.Version is null,
+            IsBesideFloor = () =>
+                p.GetRequiredService<UpgradeLock>().Journal.Version is not null
+                && p.GetRequiredService<NeededReleaseFile>().Current is null,
         });
         services.AddHostedService<ErasureWatch>();
         services.AddSingleton<ILatestRevisions>(_ => new LatestRevisions(

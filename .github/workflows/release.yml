@@ -1,4 +1,4 @@
-# A tag like v0.1.250 becomes the draft of a release with the files of scripts/release (docs/operate/releases.md).
+# A tag like v0.2.250 becomes the draft of a release with the files of scripts/release (docs/operate/releases.md).
 name: Release
 
 on:

@@ -17,6 +17,9 @@ internal sealed class NodeStart(RingFolder folder, IRingProgress progress)
             ring = RingDescription.Load(folder);
             if (ring.Phase != RingPhase.Running)
                 throw new LocalRingException($"The ring in {folder.Path} is not running. Start it: {folder.Commands.Verb("up")}");
+            // Only in an upgrade, because a member that hangs would delay every start.
+            if (folder.Node(name) is var place && File.Exists(place.TrialFile))
+                await ReleaseGuard.RequireAsync(NodeSettings.Load(place.SettingsFile), cancel);
             var binaries = await ServerPrograms.FindAsync(ring.Engine, progress, cancel);
             ring = await PrepareAsync(ring, ring.Node(name), binaries, cancel);
             processes = new(folder, ring, binaries, Programs.Find());

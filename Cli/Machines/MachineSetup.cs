@@ -54,6 +54,8 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         }
         if (writeSecrets is not null)
             plan = await CreateAsync(plan, writeSecrets, changes, cancel);
+        if (!request.DryRun)
+            await ReleaseGuard.RequireAsync(NodeSettings.Load(Installation.SettingsFile), cancel);
         await ApplyAsync(plan, current, changes, cancel);
         if (plan.IsFounder && !request.DryRun)
             await CreateRingAsync(changes, cancel);

@@ -85,12 +85,7 @@ internal static class Services
     public static async Task StartAsync(MachinePlan plan, MachineChanges changes, CancellationToken cancel)
     {
         foreach (var unit in plan.Programs.Concat(Installation.IsForeground ? [] : Watches))
-        {
-            // Programs can be replaced without connect upgrade and its checks.
-            if (Installation.IsForeground && unit == Installation.DaemonService)
-                await ReleaseGuard.RequireRowsAsync(plan.IsNew, cancel);
             await StartAsync(unit, changes, cancel);
-        }
     }
 
     /// <summary>The same for one service.</summary>

@@ -32,7 +32,8 @@ internal sealed class LocalInstaller(RingFolder folder) : INodeInstaller
         return Task.FromResult(obstacle);
     }
 
-    public string? ProgramsOf(Release release) => release.Programs ?? folder.Release(release.Version);
+    public string? ProgramsOf(Release release) =>
+        release.Programs ?? (release.Version == ReleaseVersion.Current ? AppContext.BaseDirectory : folder.Release(release.Version));
 
     public async Task PrepareAsync(UpgradeReport node, Release release, CancellationToken cancel)
     {

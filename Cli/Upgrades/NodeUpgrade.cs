@@ -21,13 +21,10 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
     public async Task RunAsync(string from, string to)
     {
         await _drain.BeginAsync();
-        var before = IsRollback ? null : await members.ReportsAsync(Cancel);
         progress.Doing($"Installing {to} on {name}");
         await installer.InstallAsync(name, to, Cancel);
         progress.Doing($"Waiting for {name} to start");
         await UntilAsync(() => StartedAsync(to));
-        if (before is not null)
-            await UntilAsync(async () => RestrictionCheck.Fault(name, before, await members.ReportsAsync(Cancel)));
         progress.Doing($"Verifying {name}");
         await UntilAsync(_drain.EndMaintenanceAsync);
         long? since = null;

@@ -23,10 +23,10 @@ internal sealed partial record Release(string Version, string? Folder = null, st
                 ? new(unpacked, Programs: path)
                 : throw new UsageException($"{path} has no file {ReleaseVersion.FileName}. For a folder with packages, use --from {text}");
         if (!File.Exists(path))
-            throw new UsageException($"'{text}' is neither a version like 0.1.250 nor a file.");
+            throw new UsageException($"'{text}' is neither a version like 0.2.250 nor a file.");
         return VersionOfFile(path) is { } version
             ? new(version, Path.GetDirectoryName(path))
-            : throw new UsageException($"The name of {path} must be the one from scripts/package, like connect_0.1.250_amd64.deb.");
+            : throw new UsageException($"The name of {path} must be the one from scripts/package, like connect_0.2.250_amd64.deb.");
     }
 
     /// <summary>The version in the name of a release's file; null if it is another file.</summary>

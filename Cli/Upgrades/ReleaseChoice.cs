@@ -59,7 +59,7 @@ internal sealed class ReleaseChoice(INodeInstaller installer, IReleaseSource? so
 
     private async Task<List<string>> ObstaclesAsync(Release release, IReadOnlyList<UpgradeReport> nodes, CancellationToken cancel)
     {
-        List<string?> found = [RestrictionCheck.Obstacle(release, installer.ProgramsOf(release), nodes)];
+        List<string?> found = [GoingBack.Obstacle(release, installer.ProgramsOf(release), nodes)];
         foreach (var node in nodes.Where(node => node.Version != release.Version))
             found.Add(
                 ReleaseVersion.AreNeighbors(node.Version, release.Version)

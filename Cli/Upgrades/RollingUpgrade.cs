@@ -85,13 +85,8 @@ internal sealed class RollingUpgrade(UpgradeMembers members, INodeInstaller inst
         foreach (var node in outdated)
             await PrepareAsync(node, release, cancel);
         // An archive is unpacked only now.
-        if (RestrictionCheck.Obstacle(release, installer.ProgramsOf(release), await members.ReportsAsync(cancel)) is { } obstacle)
+        if (GoingBack.Obstacle(release, installer.ProgramsOf(release), nodes) is { } obstacle)
             throw new UpgradeException($"{release.Version} was not installed. {obstacle}");
-        if (
-            RestrictionCheck.StepOf(release, installer.ProgramsOf(release), nodes) < BackupStatus.Step
-            && (await members.StatusesAsync(cancel)).Any(status => status?.Backup?.Best is not null)
-        )
-            progress.Doing($"Warning: {release.Version} ignores backup:target, and takes no continuous backup. Set up its nightly one");
         var before = lease.Journal.Version == release.Version ? lease.Journal.Before : nodes.ToDictionary(n => n.Name, n => n.Version);
         var newest = before.Values.Concat([release.Version, lease.Journal.Newest]).Max(ReleaseVersion.Order)!;
         var journal = new UpgradeJournal

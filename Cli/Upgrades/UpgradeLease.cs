@@ -60,8 +60,7 @@ internal sealed class UpgradeLease : IAsyncDisposable
         return reached;
     }
 
-    /// <summary>Keeps the load balancers away from a node until the lease ends, without a change of the journal. Daemons of earlier
-    /// releases ignore it.</summary>
+    /// <summary>Keeps the load balancers away from a node until the lease ends, without a change of the journal.</summary>
     public Task DivertAsync(string name)
     {
         _diverted = name;

@@ -2,8 +2,6 @@ using Connect.Cli.Local;
 using Connect.Cli.Targets;
 using Connect.Node;
 using Connect.Node.Ring;
-using Connect.Node.Security;
-using Connect.Node.Settings;
 
 namespace Connect.Cli.Upgrades;
 
@@ -45,27 +43,6 @@ internal sealed class UpgradeMembers
         new(ring, [.. (await ring.StatusAsync(cancel)).Value.Nodes.Where(node => node.State != NodeState.Left)], wait);
 
     public DaemonClient Daemon(string name) => _ring.Daemon(_nodes.First(node => node.Name == name).Daemon.Url);
-
-    /// <summary>The settings of the nodes on this machine. An installed node can belong to another ring, which has another key.</summary>
-    public List<NodeSettings> OnThisMachine()
-    {
-        try
-        {
-            var files = _ring.Folder is { } folder ? Names.Select(name => folder.Node(name).SettingsFile) : [Installation.SettingsFile];
-            var token = ClusterKeys.Load(_ring.KeyFile).ApiToken;
-            return
-            [
-                .. files
-                    .Where(File.Exists)
-                    .Select(file => NodeSettings.Load(file))
-                    .Where(node => ClusterKeys.Load(node.Resolve(node.KeyFile)).ApiToken == token),
-            ];
-        }
-        catch (SettingsException)
-        {
-            return [];
-        }
-    }
 
     public string BoardOf(string name)
     {
@@ -113,8 +90,7 @@ internal sealed class UpgradeMembers
         TryAsync<UpgradeReport>(name, "/v1/upgrade", cancel);
 
     /// <summary>The reports of the nodes that answer, in ring order.</summary>
-    public Task<IReadOnlyList<UpgradeReport>> ReportsAsync(CancellationToken cancel) =>
-        AllAsync<UpgradeReport>("/v1/upgrade?restrictions=true", cancel);
+    public Task<IReadOnlyList<UpgradeReport>> ReportsAsync(CancellationToken cancel) => AllAsync<UpgradeReport>("/v1/upgrade", cancel);
 
     /// <summary>The status as each answering node sees it. Each one can have its own load balancer.</summary>
     public Task<IReadOnlyList<RingReport>> StatusesAsync(CancellationToken cancel) => AllAsync<RingReport>("/v1/status", cancel);

@@ -27,7 +27,7 @@ internal static class UpgradeVerb
             Description = "The release (default: that of an interrupted upgrade, or the newest one in --from or --git)",
         };
         var from = new Option<string?>("--from") { Description = "A folder with releases", HelpName = "DIR" };
-        var git = new Option<string?>("--git") { Description = "A Git repository with releases in tags like v0.1.250", HelpName = "URL" };
+        var git = new Option<string?>("--git") { Description = "A Git repository with releases in tags like v0.2.250", HelpName = "URL" };
         var dryRun = RingTargetOptions.DryRunOption();
         var wait = RingTargetOptions.WaitOption(WaitSeconds);
         wait.Description = "Seconds to wait for each step of a node before the upgrade is rolled back";
@@ -42,8 +42,8 @@ internal static class UpgradeVerb
         var options = RingTargetOptions.AddTo(command);
         Examples.Add(
             command,
-            ("./connect upgrade connect_0.1.250_amd64.deb --dry-run", "check the ring and the release"),
-            ("./connect upgrade 0.1.240", "go back to the previous version"),
+            ("./connect upgrade connect_0.2.250_amd64.deb --dry-run", "check the ring and the release"),
+            ("./connect upgrade 0.2.240", "go back to the previous version"),
             ("./connect upgrade --from /srv/releases", "install the newest signed release in this folder"),
             ("./connect upgrade", "continue after an interruption, and show the version of each node")
         );
@@ -71,13 +71,6 @@ internal static class UpgradeVerb
         var output = parse.InvocationConfiguration.Output;
         if (ring.Folder is null && await members.ReportsAsync(cancel) is { Count: > 0 } all && all.All(node => node.IsForeground))
             throw new UpgradeException(ForegroundAdvice(request.Named, all));
-        int? tokens = null;
-        // First, because a ring that an earlier command has started can fail the checks of this one.
-        if (request.DryRun && TokenCheck.Applies(request.Named, await members.ReportsAsync(cancel)))
-        {
-            tokens = await TokenCheck.CountAsync(members.OnThisMachine(), cancel);
-            WrappedText.Write(options.Json(parse) ? parse.InvocationConfiguration.Error : output, TokenCheck.Describe(tokens));
-        }
         INodeInstaller installer = ring.Folder is { } folder
             ? new LocalInstaller(folder)
             : new MachineInstaller(members, options.NamesThisMachine(parse) ? Installation.ReleaseKeysFolder : null);
@@ -93,8 +86,6 @@ internal static class UpgradeVerb
         {
             var json = DaemonJson.Write(answer);
             json["nodes"] = DaemonJson.Write(versions.Select(node => new { node.Name, node.Version }));
-            if (tokens is not null)
-                json["unconfirmedTokens"] = tokens;
             json["notes"] = DaemonJson.Write(notes);
             Terminal.WriteJson(output, json);
         }
@@ -111,7 +102,7 @@ internal static class UpgradeVerb
     private static string ForegroundAdvice(Release? named, IReadOnlyList<UpgradeReport> nodes) =>
         "Nothing was changed. A node of connect run is upgraded by changing its image or its programs. Restart one node at a time, "
         + "and wait until status is healthy. Each start updates the schema, and refuses a release that is too old for the data.\n"
-        + (named is not null && RestrictionCheck.Obstacle(named, named.Programs, nodes) is { } why ? $"{named.Version}: {why}\n" : "")
+        + (named is not null && GoingBack.Obstacle(named, named.Programs, nodes) is { } why ? $"{named.Version}: {why}\n" : "")
         + $"Versions: {string.Join(", ", nodes.Select(node => $"{node.Name} {node.Version}"))}";
 
     private static IReleaseSource? SourceOf(string? folder, string? git)

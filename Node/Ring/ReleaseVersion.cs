@@ -8,6 +8,9 @@ public static partial class ReleaseVersion
     /// <summary>The version of programs that were built in a checkout.</summary>
     public const string Unreleased = "unreleased";
 
+    /// <summary>The first release with <see cref="Database.BoardSchema.Floor"/>. It is the oldest that can run beside this one.</summary>
+    public const string OfFloor = "0.1.3173";
+
     /// <summary>The file with the version, beside the programs. <c>scripts/package</c> writes it.</summary>
     public const string FileName = "VERSION";
 

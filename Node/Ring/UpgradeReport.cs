@@ -10,19 +10,22 @@ namespace Connect.Node.Ring;
 /// <param name="Installer">Null if the node was not installed from the package or the archive.</param>
 public sealed record UpgradeReport(string Name, string Version, UpgradeJournal Journal, string? HeldBy, InstallerReport? Installer)
 {
-    /// <summary>The kinds of restrictions that the board has used (<see cref="Tables.RestrictionKind"/>). Null without
-    /// <c>?restrictions=true</c>, and if the node cannot say.</summary>
-    public IReadOnlyList<string>? Restrictions { get; init; }
+    /// <summary>Null until an upgrade to a later schema step has finished, or a new node has begun to serve.</summary>
+    public NeededRelease? Needs { get; init; }
 
-    /// <summary>The last schema step of its running release; null from <see cref="EarlierReleases"/>.</summary>
-    public int? SchemaStep { get; init; }
+    /// <summary><see cref="Needs"/> by name. A node of <see cref="ReleaseVersion.OfFloor"/> refuses to start beside a member that names
+    /// any restriction that it does not know.</summary>
+    public IReadOnlyList<string> Restrictions { get; init; } = [];
+
+    /// <summary>The last schema step of its running release; 0 if it is too old to say.</summary>
+    public int SchemaStep { get; init; }
 
     /// <summary>Whether it is a node of <c>connect run</c>, whose programs only the operator can replace.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsForeground { get; init; }
 
     /// <summary>Changes with each start of its daemon. Null if the daemon cannot have the node restarted or its authority renewed: in a
-    /// local ring, on a node that was set up by hand, and from earlier releases.</summary>
+    /// local ring, and on a node that was set up by hand.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StartId { get; init; }
 }
@@ -62,8 +65,8 @@ public sealed record LeaseRequest(string Run, UpgradeJournal Journal, string? No
     /// <summary>A lease ends after this time unless it is renewed. It is also the wait after a command was killed.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(20);
 
-    /// <summary>The last schema step of the command's own release; null from <see cref="EarlierReleases"/>.</summary>
-    public int? SchemaStep { get; init; }
+    /// <summary>The last schema step of the command's own release.</summary>
+    public int SchemaStep { get; init; }
 
     /// <summary>The run only restarts programs, so the audit log does not call it an upgrade.</summary>
     public bool IsRestart { get; init; }

@@ -64,8 +64,8 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
     /// <summary>Replaces <see cref="Leaves"/> in the <see cref="PostCopies"/> of an erased post.</summary>
     public (string Column, string Value)[]? LeavesInCopies { get; init; }
 
-    /// <summary>A <see cref="RestrictionKind"/>. Releases before it lack this rule, so daemons follow it only with that restriction. Null
-    /// if all releases have the rule.</summary>
+    /// <summary>A <see cref="RestrictionKind"/>. Daemons of 0.1.3173 follow this rule only when the board has a row of that kind.
+    /// Null if they always do.</summary>
     public string? Needs { get; init; }
 
     /// <summary>A rule whose condition finds the rows and their erased subjects itself.</summary>

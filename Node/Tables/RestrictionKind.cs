@@ -1,7 +1,5 @@
-using System.Data.Common;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
-using Dapper;
 
 namespace Connect.Node.Tables;
 
@@ -44,35 +42,6 @@ public static class RestrictionKind
         Clocks = "changes with a time in the future",
         ProgramAccess = CredentialKinds.ProgramAccess;
 
-    /// <summary>Far more than there are, so that none is left out.</summary>
-    private const int MaxKinds = 100;
-
-    /// <summary>The kinds that a release must enforce on this server. <see cref="ReportCopies"/> has no row: earlier releases never read
-    /// the copies and only fail to erase them, so it ends with the last copy.</summary>
-    public static List<string> UsedOn(DbConnection connection)
-    {
-        var kinds = connection.Query<string>($"SELECT DISTINCT kind FROM {CoreTables.Restriction} ORDER BY kind LIMIT {MaxKinds}").AsList();
-        const string HasTable = "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'report_copy'";
-        if (connection.Query<int>(HasTable).Any() && connection.Query<int>("SELECT 1 FROM report_copy WHERE reason <> '' LIMIT 1").Any())
-            kinds.Add(ReportCopies);
-        return kinds;
-    }
-
-    /// <summary>The kinds for files that earlier releases cannot send. They have no rows, and take long to find on a large board.</summary>
-    public static List<string> OfFilesOn(DbConnection connection)
-    {
-        List<string> kinds = [];
-        if (!ContentPlaces.Exist(connection))
-            return kinds;
-        if (ContentPlaces.AreNeeded(connection))
-            kinds.Add(FilesInBucket);
-        if (ContentPlaces.HaveLargeFiles(connection))
-            kinds.Add(LargeFiles);
-        if (ContentPlaces.HaveDoubledParts(connection))
-            kinds.Add(DoubledParts);
-        return kinds;
-    }
-
     /// <summary>An unknown kind needs the newest step. Steps 12 to 18 came with one release.</summary>
     public static int StepOf(string kind) =>
         kind switch
@@ -89,24 +58,5 @@ public static class RestrictionKind
             Series => 24,
             Variants => 29,
             _ => DecisionKinds.All.FirstOrDefault(d => d.Restriction == kind && d.Step > 0)?.Step ?? BoardSchema.Steps.Count,
-        };
-
-    /// <summary>The end of a sentence about a release, after "does" or "may"; null if it enforces all these kinds.</summary>
-    /// <param name="step">Its last schema step.</param>
-    public static string? Loss(IEnumerable<string> used, int step) =>
-        used.Where(kind => StepOf(kind) > step).Distinct().ToList() is { Count: > 0 } kinds
-            ? $"not enforce these restrictions, which the board has used: {string.Join(", ", kinds.Select(ForOperators))}"
-            : null;
-
-    /// <summary>Some kinds have more causes than their stored words name.</summary>
-    private static string ForOperators(string kind) =>
-        kind switch
-        {
-            Versions => "who may read earlier versions of posts (after a moderator's edit, a change of readers or a hidden version)",
-            Erasures => "erasures (of a drawing, a document, a ride or an account)",
-            StaffNotes => "notes for staff or disputed posts",
-            Traces => "erased traces of closed accounts (such as sign-ins, invitation labels and edits of shared posts)",
-            Variants => "dates with their own time or place (also the past dates of a series that was changed or cancelled)",
-            _ => kind,
         };
 }

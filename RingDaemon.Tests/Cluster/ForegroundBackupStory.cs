@@ -1,7 +1,9 @@
 using Connect.Backup.Format;
 using Connect.Backup.Settings;
+using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Daemon;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
@@ -32,7 +34,7 @@ public sealed class ForegroundBackupStory
         old.Variables[EnvironmentFile.Target] = null;
         old.Start();
         await old.ReadyAsync();
-        await LaterRestrictionRefusesStartAsync(old);
+        await LaterSchemaStepRefusesStartAsync(old);
         await InterruptedRestoreIsNeverServedAsync(second, backups);
 
         await RunAsync(first, 0, "Start connect run", "restore", backups, "--for-run");
@@ -86,14 +88,16 @@ public sealed class ForegroundBackupStory
         await RunAsync(node, 1, "changing its image or its programs", "upgrade");
     }
 
-    private static async Task LaterRestrictionRefusesStartAsync(ForegroundNode node)
+    private static async Task LaterSchemaStepRefusesStartAsync(ForegroundNode node)
     {
-        const string Kind = "a kind of a later release";
-        await RunAsync(node, 0, "", "sql", "n1", $"INSERT INTO restriction VALUES (UNHEX(REPEAT('7', 32)), 1, '{Kind}')");
+        var settings = new NodeSettings { StateFolder = Path.Combine(node.Folder, "state") };
+        var saved = new NeededRelease(ReleaseVersion.Current, BoardSchema.Steps.Count);
+        await node.UntilAsync(() => Task.FromResult(new NeededReleaseFile(settings).Current == saved), "the saved schema step");
         Assert.Equal(0, await node.StopAsync());
+        new NeededReleaseFile(settings).Write(new("0.9.1", BoardSchema.Steps.Count + 1));
         node.Start();
         Assert.Equal(1, await node.EndedAsync());
-        Assert.Contains($"has used: {Kind}", node.Output, StringComparison.Ordinal);
+        Assert.Contains("Use 0.9.1 or a later release", node.Output, StringComparison.Ordinal);
     }
 
     /// <summary>The folder is empty again afterwards.</summary>

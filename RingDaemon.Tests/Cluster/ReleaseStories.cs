@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
@@ -18,7 +17,10 @@ namespace Connect.RingDaemon.Tests.Cluster;
 public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
 {
     private const string NewVersion = "0.2.0",
+        Release = "73929277",
         Secret = "Only for its readers";
+
+    private const StringSplitOptions Words = StringSplitOptions.RemoveEmptyEntries;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(20);
 
@@ -44,87 +46,26 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
             part.Dispose();
     }
 
-    [Fact]
-    public async Task A_ring_of_e8f6dad4_is_upgraded_under_posts_and_goes_back_until_it_has_a_ban()
-    {
-        await StartAsync("e8f6dad4");
-        await using var posts = new SteadyPosts(_ring, postsPerSecond: 2);
-        await MixReleasesAsync();
-        await FinishUpgradeAsync();
-        await GoBackAndForthAsync(posts);
-
-        await BanAsync();
-        await AssertNoWayBackAsync(_new, _old);
-    }
-
-    [Fact]
-    public async Task A_ring_of_f47e6262_is_upgraded_under_posts_and_goes_back_with_a_ban_until_it_has_a_note_for_staff()
-    {
-        await StartAsync("f47e6262");
-        await using var posts = new SteadyPosts(_ring, postsPerSecond: 2);
-        await MixReleasesAsync();
-        var board = _ring.BoardOf("n1");
-        var topic = await _ring.AcknowledgedAsync(board, "/api/v1/channels/general/topics", new { title = "Noted", body = "Noted" });
-        var (notes, note) = ($"/api/v1/topics/{topic["id"]}/notes", new { body = Secret });
-        using var early = new HttpRequestMessage(HttpMethod.Post, board + notes) { Content = JsonContent.Create(note) };
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(early, SecretFile.Read(_ring.Local.Folder.TokenFile).Trim()));
-        await FinishUpgradeAsync();
-        await BanAsync();
-        await GoBackAndForthAsync(posts);
-
-        Assert.NotNull((await _ring.AcknowledgedAsync(board, notes, note))["id"]);
-        await AssertNoWayBackAsync(_new, _old);
-    }
-
-    [Fact]
-    public async Task A_ring_of_67a56ec2_is_upgraded_under_posts_and_goes_back_with_a_ban_and_a_note_for_staff()
-    {
-        await StartAsync("67a56ec2");
-        await using var posts = new SteadyPosts(_ring, postsPerSecond: 2);
-        await MixReleasesAsync();
-        var board = _ring.BoardOf("n1");
-        var topic = await _ring.AcknowledgedAsync(board, "/api/v1/channels/general/topics", new { title = "Noted", body = "Noted" });
-        // Each later check searches for its text as an outsider.
-        var note = await _ring.AcknowledgedAsync(board, $"/api/v1/topics/{topic["id"]}/notes", new { body = Secret });
-        await FinishUpgradeAsync();
-        await BanAsync();
-        await GoBackAndForthAsync(posts);
-
-        var kept = await AsAdministratorAsync(HttpMethod.Get, $"posts/{note["id"]}");
-        Assert.Contains(Secret, await kept.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData(Engine.MariaDB)]
     [InlineData(Engine.MySQL)]
-    public Task A_ring_of_b75edffa_is_upgraded_under_posts_and_both_releases_continue_each_other_s_backups(Engine engine) =>
-        UpgradeWithBackupsAsync("b75edffa", engine);
-
-    [Theory]
-    [InlineData(Engine.MariaDB)]
-    [InlineData(Engine.MySQL)]
-    public Task A_ring_of_47427c06_is_upgraded_under_posts_and_both_releases_continue_each_other_s_backups(Engine engine) =>
-        UpgradeWithBackupsAsync("47427c06", engine);
-
-    [Theory]
-    [InlineData(Engine.MariaDB)]
-    [InlineData(Engine.MySQL)]
-    public Task A_ring_of_73929277_is_upgraded_under_posts_and_both_releases_continue_each_other_s_backups(Engine engine) =>
-        UpgradeWithBackupsAsync("73929277", engine);
-
-    private async Task UpgradeWithBackupsAsync(string commit, Engine engine)
+    public async Task A_ring_of_73929277_rolls_a_failed_upgrade_back_and_is_then_upgraded_for_good_under_posts(Engine engine)
     {
-        await StartAsync(commit, engine);
+        await StartAsync(Release, engine);
         var (target, passphrase) = (_build.At("backups"), TestBackups.PassphraseOptions(_build.Path));
         await ConnectAsync(_old, ExitCodes.Done, "settings", "set", $"backup:target={target}", $"backup:passphraseFile={passphrase[1]}");
         await ProtectedAsync();
+        var fulls = Directory.GetFiles(target, "*.age");
         await using var posts = new SteadyPosts(_ring, postsPerSecond: 2);
         await MixReleasesAsync();
-        await FinishUpgradeAsync();
-        await ProtectedAsync();
-        await ConnectAsync(_new, ExitCodes.Done, "backup", "--keep", "1");
-        var fulls = Directory.GetFiles(target, "*.age");
-        await GoBackAndForthAsync(posts);
+        await FailOnSecondNodeAsync();
+        await CheckAsync(OldVersion, OldVersion, OldVersion);
+
+        await ConnectAsync(_old, ExitCodes.Done, "upgrade", _new);
+        await CheckAsync(NewVersion, NewVersion, NewVersion);
+        await AssertNoWayBackAsync();
+        await posts.StopAsync();
+        await _ring.WholeAsync();
 
         await ProtectedAsync();
         await ConnectAsync(_new, ExitCodes.Done, "status");
@@ -140,38 +81,37 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
         }
     }
 
+    [Fact]
+    public async Task A_running_ring_of_47427c06_is_told_the_two_ways_and_is_upgraded_through_73929277()
+    {
+        await StartAsync("47427c06");
+        await using var posts = new SteadyPosts(_ring, postsPerSecond: 2);
+        var refusal = string.Join(' ', (await ConnectAsync(_old, ExitCodes.Failed, "upgrade", _new)).Split(default(char[]), Words));
+        Assert.Contains("Upgrade the ring to 0.1.3173 first. Or stop all nodes", refusal, StringComparison.Ordinal);
+        Assert.Contains("The upgrade was rolled back.", refusal, StringComparison.Ordinal);
+        await CheckAsync(OldVersion, OldVersion, OldVersion);
+
+        var between = await ProgramsOfAsync(Release);
+        await ConnectAsync(_old, ExitCodes.Done, "upgrade", between);
+        await ConnectAsync(between, ExitCodes.Done, "upgrade", _new);
+        await CheckAsync(NewVersion, NewVersion, NewVersion);
+        await posts.StopAsync();
+        await _ring.WholeAsync();
+    }
+
     [Theory]
+    [InlineData("e8f6dad4")]
+    [InlineData("f47e6262")]
     [InlineData("67a56ec2")]
     [InlineData("b75edffa")]
     [InlineData("47427c06")]
-    [InlineData("73929277")]
-    public async Task The_folder_of_connect_run_keeps_its_posts_and_sessions_from_a_release_to_this_build_and_back(string commit)
+    public async Task A_stopped_ring_of_an_older_release_starts_with_this_build(string commit)
     {
-        await GetProgramsAsync(commit);
-        await using var node = new ForegroundNode { Programs = Programs.In(_old) };
-        node.Start();
-        await node.ReadyAsync();
-        var token = node.Token;
-        var topic = await node.TopicAsync(token);
-        await _reader.SignUpAsync(node.Url, "Annabel");
-        var posts = await node.PostsAsync(topic, token);
-
-        foreach (var programs in new[] { _new, _old })
-        {
-            posts.Add(await node.PostAsync(topic, token));
-            Assert.Equal(ExitCodes.Done, await node.StopAsync());
-            node.Programs = Programs.In(programs);
-            node.Start();
-            await node.ReadyAsync();
-            await node.RingAsync(1);
-            var board = await File.ReadAllTextAsync(
-                $"/proc/{node.ProcessOf(Installation.BoardService)!.Pid}/cmdline",
-                TestContext.Current.CancellationToken
-            );
-            Assert.Contains(node.Programs.Board, board, StringComparison.Ordinal);
-            Assert.Equal(posts, await node.PostsAsync(topic, token));
-            Assert.True(await _reader.IsSignedInAsync(node.Url), node.Output);
-        }
+        await StartAsync(commit);
+        await CheckUnderPostsAsync(OldVersion);
+        await ConnectAsync(_old, ExitCodes.Done, "down");
+        await ConnectAsync(_new, ExitCodes.Done, "up", "--detach");
+        await CheckUnderPostsAsync(NewVersion);
     }
 
     [Theory]
@@ -230,9 +170,12 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
 
     private async Task GetProgramsAsync(string commit)
     {
-        _old = (await RunAsync(ExitCodes.Done, Path.Combine(Programs.Repository, "scripts/get-release"), commit)).Trim();
+        _old = await ProgramsOfAsync(commit);
         _new = await UpgradeStories.ReleaseOfThisBuildAsync(_build, NewVersion);
     }
+
+    private async Task<string> ProgramsOfAsync(string commit) =>
+        (await RunAsync(ExitCodes.Done, Path.Combine(Programs.Repository, "scripts/get-release"), commit)).Trim();
 
     private async Task StartAsync(string commit, Engine engine = Engine.MariaDB)
     {
@@ -255,35 +198,20 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
         await ConnectAsync(_new, ExitCodes.Done, "checksum");
     }
 
-    private async Task FinishUpgradeAsync()
+    /// <summary>Running programs keep their old file. So n1 still works, and goes back when the release fails on n2.</summary>
+    private async Task FailOnSecondNodeAsync()
     {
-        await ConnectAsync(_old, ExitCodes.Done, "upgrade");
-        await CheckAsync(NewVersion, NewVersion, NewVersion);
+        var board = Programs.OfNode(_ring.Local.Folder, "n1")!.Board;
+        File.Delete(board);
+        await File.WriteAllTextAsync(board, "not a program");
+        Assert.Contains("The upgrade was rolled back.", await ConnectAsync(_old, ExitCodes.Failed, "upgrade"), StringComparison.Ordinal);
     }
 
-    private async Task GoBackAndForthAsync(SteadyPosts posts)
+    private async Task AssertNoWayBackAsync()
     {
-        var bookmarked = await BookmarkAsync();
-        await ConnectAsync(_new, ExitCodes.Done, "upgrade", _old);
-        await CheckAsync(OldVersion, OldVersion, OldVersion);
-
-        await ConnectAsync(_old, ExitCodes.Done, "upgrade", _new);
-        await posts.StopAsync();
-        await _ring.EverywhereAsync();
-        Assert.Contains(
-            bookmarked,
-            await (await AsAdministratorAsync(HttpMethod.Get, "bookmarks")).ReadAsStringAsync(),
-            StringComparison.Ordinal
-        );
-    }
-
-    /// <param name="commands">The releases whose <c>connect upgrade</c> is tried.</param>
-    private async Task AssertNoWayBackAsync(params string[] commands)
-    {
-        await _ring.EqualAsync();
-        foreach (var programs in commands)
+        foreach (var (programs, reason) in new[] { (_new, "has finished its upgrade"), (_old, "older than the ring") })
         {
-            Assert.Contains("restrictions", await ConnectAsync(programs, ExitCodes.Failed, "upgrade", _old), StringComparison.Ordinal);
+            Assert.Contains(reason, await ConnectAsync(programs, ExitCodes.Failed, "upgrade", _old), StringComparison.Ordinal);
             Assert.All(await ReportsAsync(), node =>
                 Assert.Equal((NewVersion, null, null), (node.Version, node.Journal.Version, node.HeldBy))
             );
@@ -369,41 +297,6 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
             ),
         ];
         _privateTopics.AddRange(topics.Select(topic => (string)topic["id"]!));
-    }
-
-    /// <summary>Adds a row to a table that e8f6dad4 does not know.</summary>
-    private async Task<string> BookmarkAsync()
-    {
-        var topic = await _ring.AcknowledgedAsync(
-            _ring.BoardOf("n1"),
-            "/api/v1/channels/general/topics",
-            new { title = "Kept", body = "Kept" }
-        );
-        await AsAdministratorAsync(HttpMethod.Put, $"posts/{topic["postId"]}/bookmark");
-        return (string)topic["postId"]!;
-    }
-
-    private async Task<HttpContent> AsAdministratorAsync(HttpMethod method, string path)
-    {
-        using var request = new HttpRequestMessage(method, $"{_ring.BoardOf("n1")}/api/v1/{path}");
-        request.Headers.Authorization = new("Bearer", SecretFile.Read(_ring.Local.Folder.TokenFile).Trim());
-        return (await _http.SendAsync(request)).EnsureSuccessStatusCode().Content;
-    }
-
-    private async Task BanAsync()
-    {
-        const string Name = "Cuthbert";
-        using var rude = new Visitor();
-        await rude.SignUpAsync(_ring.BoardOf("n1"), Name);
-        var account = Guid.Parse(
-            (await _ring.Administrator("n1").ScalarAsync<string>($"SELECT HEX(id) FROM account WHERE name = '{Name}'"))!
-        );
-        var ban = JsonContent.Create(new { until = DateTimeOffset.UtcNow.AddDays(1), reason = "Spam" });
-        var status = await StatusAsync(
-            new(HttpMethod.Put, $"{_ring.BoardOf("n1")}/api/v1/accounts/{account}/ban") { Content = ban },
-            SecretFile.Read(_ring.Local.Folder.TokenFile).Trim()
-        );
-        Assert.InRange((int)status, 200, 202);
     }
 
     private async Task<HttpStatusCode> StatusAsync(HttpRequestMessage request, string token)

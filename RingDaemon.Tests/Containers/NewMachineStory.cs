@@ -111,7 +111,7 @@ public sealed class NewMachineStory(ITestOutputHelper output) : ContainerStory(o
         await node.ReadyAsync();
         await Poster.StartTopicAsync(node);
         var commits = await Shell.RunAsync("git", "-C", Folder.At("clone"), "rev-list", "--count", "HEAD");
-        Assert.Equal($"0.1.{commits}", await node.RunAsync("connect --version"));
+        Assert.Equal($"0.2.{commits}", await node.RunAsync("connect --version"));
         await Shell.RunAsync(Podman, "untag", $"localhost/{Prefix}");
     }
 }

@@ -9,7 +9,7 @@ namespace Connect.RingDaemon.Tests.Containers;
 [Trait("Run", "all")]
 public sealed class PublishingStory(ITestOutputHelper output) : ContainerStory(output)
 {
-    private const string Version = "0.1.99999";
+    private const string Version = "0.2.99999";
 
     private protected override bool NeedsImage => false;
 

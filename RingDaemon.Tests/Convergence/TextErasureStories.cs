@@ -231,7 +231,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
     }
 
     [Fact]
-    public async Task A_closed_account_loses_old_sign_ins_and_the_label_of_its_invitation_once_no_member_has_an_earlier_release()
+    public async Task A_closed_account_loses_old_sign_ins_and_the_label_of_its_invitation()
     {
         using var server = await servers.StartAsync(engine);
         using var replica = new ReplicaOf(server);
@@ -248,8 +248,6 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
                 account
             );
         await EraseAsync(server, closed, Erasure.Account);
-        Assert.Empty(await replica.TextErasure.RunAsync(Cancel));
-        replica.SeesNoEarlierRelease = true;
 
         var changed = await replica.TextErasure.RunAsync(Cancel);
 
@@ -261,7 +259,6 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         );
         var kept = $"connect.act WHERE 0x{Convert.ToHexString(closed)} IN (account_id, subject_id)";
         Assert.Equal("hook,begun_session", await server.AdminAsync<string>($"SELECT GROUP_CONCAT(table_name ORDER BY id) FROM {kept}"));
-        Assert.Equal(RestrictionKind.Traces, await server.AdminAsync<string>("SELECT GROUP_CONCAT(kind) FROM connect.restriction"));
 
         static string Act(string table, int days) =>
             $"(0x{Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-days)):N}, 1, '{table}', @id, @post, @id, NULL, NULL, '', @post, "
@@ -269,7 +266,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task A_single_edit_is_erased_once_no_member_has_an_earlier_release()
+    public async Task A_single_edit_is_erased_and_the_others_stay()
     {
         using var server = await servers.StartAsync(engine);
         using var replica = new ReplicaOf(server);
@@ -277,8 +274,6 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         const string Edits = "(@post, 1, @id2, @id2, 'edit', 'Gone', 'Why'), (@id, 1, @id2, @id2, 'edit', 'Kept', '')";
         await WriteAsync(server, $"INSERT INTO post_revision VALUES {Edits}", edit);
         await EraseAsync(server, edit, Erasure.Post);
-        Assert.Empty(await replica.TextErasure.RunAsync(Cancel));
-        replica.SeesNoEarlierRelease = true;
 
         await replica.TextErasure.RunAsync(Cancel);
 
@@ -286,19 +281,16 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task Copies_are_erased_on_all_nodes_together_once_no_member_has_an_earlier_release()
+    public async Task Copies_are_erased_on_all_nodes_together_with_the_daemons_of_73929277()
     {
-        const string Restrictions = $"SELECT COUNT(*) FROM connect.restriction WHERE kind = '{RestrictionKind.Copies}'";
         var (pair, old) = (await PairAsync(), await servers.StartAsync(engine));
-        using var left = new ReplicaOf(pair[0]) { SeesNoEarlierRelease = true };
-        using var right = new ReplicaOf(pair[1]);
+        using var left = new ReplicaOf(pair[0]) { IsBesideFloor = true };
+        using var right = new ReplicaOf(pair[1]) { IsBesideFloor = true };
         using var back = new ReplicaOf(old);
         await EraseAsync(pair[0], await WritePostAsync(pair[0], Secret), Erasure.Post);
         Assert.Single(await left.TextErasure.RunAsync(Cancel));
-        Assert.Equal(0, await pair[0].AdminAsync<long>(Restrictions)); // nothing had a copy, so the ring can still go back
 
         // One side erases a post that came from elsewhere. The other side moves it on, and a second node does that too.
-        left.SeesNoEarlierRelease = false;
         var origin = await WritePostAsync(pair[0], Secret);
         var post = await MoveAsync(origin);
         await WriteAsync(pair[0], "INSERT INTO decision VALUES (@id, 1, @post, 'post', 'edit', @post, @secret)", post);
@@ -308,13 +300,11 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         await EraseAsync(pair[0], post, Erasure.Post);
         await AssertEqualAsync();
         Assert.Equal(("", Secret), (await BodyAsync(pair[0], post), await BodyAsync(pair[0], copy)));
-        Assert.Equal(0, await pair[0].AdminAsync<long>(Restrictions));
 
-        // The second node follows the row, whatever it knows about the members.
-        left.SeesNoEarlierRelease = true;
+        // Those daemons follow the rule when one of them has written this row.
+        await WriteAsync(pair[0], $"INSERT INTO restriction VALUES (@id, 1, '{RestrictionKind.Copies}')", post);
         Assert.Equal(3, (await left.TextErasure.RunAsync(Cancel))["post"]);
         await AssertEqualAsync();
-        Assert.Equal(1, await pair[1].AdminAsync<long>(Restrictions));
         await AssertSecretIsGoneAsync(pair[1]);
 
         await WriteAsync(

@@ -69,20 +69,6 @@ public sealed class AnnouncedAddressTests : IDisposable
     }
 
     [Theory]
-    [InlineData("10.0.0.5", "", false)]
-    [InlineData("10.0.0.5", "10.0.0.5", false)]
-    [InlineData("n1.example", "", false)]
-    [InlineData("n1.example", "::", true)]
-    [InlineData("203.0.113.5", "10.0.0.5", true)]
-    [InlineData("[fd00::5]", "", true)]
-    public void Going_back_is_refused_while_an_earlier_release_could_not_start_the_node(string host, string listen, bool isRefused)
-    {
-        var kinds = RestrictionReader.KindsOfNode(Announcing(host, listen));
-        Assert.Equal(isRefused, RestrictionKind.Loss(kinds, 20) is not null);
-        Assert.Null(RestrictionKind.Loss(kinds, 21));
-    }
-
-    [Theory]
     [InlineData("", "smtp.example", "", true)]
     [InlineData("", "", "", false)]
     [InlineData("", "smtp.example", "https://board.example", false)]

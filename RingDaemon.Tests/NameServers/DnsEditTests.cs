@@ -53,15 +53,6 @@ public sealed class DnsEditTests
     }
 
     [Fact]
-    public void A_ring_with_DNS_does_not_go_back_to_a_release_without_it()
-    {
-        var on = RingSettings.Empty.With(DnsSettings.Group, Plain.Values(), "n1", DateTimeOffset.UnixEpoch);
-        Assert.Contains("dns off", RestrictionKind.Loss(RestrictionReader.KindsOf(on), DnsSettings.Step - 1), StringComparison.Ordinal);
-        Assert.Null(RestrictionKind.Loss(RestrictionReader.KindsOf(on), DnsSettings.Step));
-        Assert.Empty(RestrictionReader.KindsOf(on.With(DnsSettings.Group, [], "n1", DateTimeOffset.UnixEpoch)));
-    }
-
-    [Fact]
     public async Task A_plan_with_an_invalid_value_never_reaches_the_files_of_gdnsd()
     {
         await Task.Yield(); // the folder is set only until this method ends

@@ -134,20 +134,6 @@ public sealed class RingSettingsTests : IDisposable
     }
 
     [Fact]
-    public void Going_back_is_refused_while_a_setting_needs_this_release()
-    {
-        var ring = Set(RingSettings.Empty, Mail);
-        Assert.Empty(RestrictionReader.KindsOf(ring));
-        var moved = new Dictionary<string, string> { ["mail:host"] = "other.example", ["mail:password"] = "another" };
-        var change = new SettingsChange(moved) { FromBrowser = true };
-        ring = Set(ring.Merge(RingSettingsEdit.Apply(ring, change, "n1", Now)), Provider);
-        var loss = RestrictionKind.Loss(RestrictionReader.KindsOf(ring), 19);
-        Assert.EndsWith($"{RestrictionKind.MailHost}, {RestrictionKind.SeparateLinks}", loss, StringComparison.Ordinal);
-        Assert.Null(RestrictionKind.Loss(RestrictionReader.KindsOf(ring), 20));
-        Assert.Empty(RestrictionReader.KindsOf(Set(ring, $"{Mail} signIn:work:separateLinks=false")));
-    }
-
-    [Fact]
     public void A_mail_server_from_the_browser_does_not_get_the_password_of_a_node()
     {
         SecretFile.Write(_folder.At("secret"), "own\n");

@@ -1,5 +1,6 @@
 using Connect.Cli.Upgrades;
 using Connect.Node;
+using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Tests.Local;
@@ -86,19 +87,19 @@ public sealed class ReleaseChoiceTests : IDisposable
     }
 
     [Fact]
-    public async Task Going_back_is_refused_only_if_the_release_ignores_restrictions_that_the_board_has_used()
+    public async Task Going_back_is_refused_only_below_the_schema_step_that_the_ring_has_reached()
     {
-        _node = _node with { Restrictions = [] };
+        _node = _node with { Needs = new("0.1.4", BoardSchema.Steps.Count) };
         Assert.NotNull(await FindAsync(new("0.1.4")));
-        _node = _node with { Restrictions = ["bans"] };
+        _node = _node with { Needs = new("0.1.5", BoardSchema.Steps.Count) };
         var refusal = await Assert.ThrowsAsync<UpgradeException>(() => FindAsync(new("0.1.4")));
-        Assert.Contains("which the board has used: bans", refusal.Message, StringComparison.Ordinal);
-        Assert.Null(RestrictionCheck.Obstacle(new("0.1.6"), null, [_node]));
+        Assert.Contains("Use 0.1.5 or a later release", refusal.Message, StringComparison.Ordinal);
+        Assert.Null(GoingBack.Obstacle(new("0.1.6"), null, [_node]));
 
         // The programs count for more than the number.
-        Assert.Null(RestrictionCheck.Obstacle(new("0.1.4"), AppContext.BaseDirectory, [_node]));
+        Assert.Null(GoingBack.Obstacle(new("0.1.4"), AppContext.BaseDirectory, [_node]));
         File.Copy(typeof(Release).Assembly.Location, _folder.At("Connect.Node.dll")); // it has no schema steps
-        Assert.NotNull(RestrictionCheck.Obstacle(new("0.1.6"), _folder.Path, [_node]));
+        Assert.NotNull(GoingBack.Obstacle(new("0.1.6"), _folder.Path, [_node]));
     }
 
     private Task<Release?> FindAsync(Release? named, IReleaseSource? source = null) =>

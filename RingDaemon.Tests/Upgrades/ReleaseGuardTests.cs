@@ -1,46 +1,42 @@
-using Connect.Cli.Machines;
+using Connect.Cli.Local;
 using Connect.Node.Database;
-using Connect.Node.Decisions;
 using Connect.Node.Ring;
-using Connect.Node.Tables;
 
 namespace Connect.RingDaemon.Tests.Upgrades;
 
 public sealed class ReleaseGuardTests
 {
-    private const string Version = "0.3.10",
-        Later = "a kind of a later release";
+    private const string Version = "0.3.10";
 
-    private static readonly Dictionary<string, int> NoNote = [];
+    private static readonly int Step = BoardSchema.Steps.Count;
 
     [Fact]
-    public void A_release_that_knows_all_restrictions_starts_among_later_ones()
+    public void A_release_starts_beside_a_later_one_until_the_upgrade_has_finished() =>
+        Assert.Null(ReleaseGuard.Refusal(Version, new("0.3.12", Step), [Member("0.4.1", Step + 1) with { Needs = new("0.3.12", Step) }]));
+
+    [Fact]
+    public void A_later_step_in_the_own_folder_or_on_a_member_is_named()
     {
-        var note = new Dictionary<string, int> { [RestrictionKind.FilesInBucket] = BoardSchema.Steps.Count };
-        Assert.Null(ReleaseGuard.Refusal(Version, note, [RestrictionKind.Bans], [Member("0.4.1", RestrictionKind.StaffNotes)]));
+        var later = new NeededRelease("0.3.11", Step + 1);
+        string?[] refusals =
+        [
+            ReleaseGuard.Refusal(Version, later, []),
+            ReleaseGuard.Refusal(Version, new(Version, Step), [Member(later.Version, later.SchemaStep) with { Needs = later }]),
+        ];
+        Assert.All(refusals, refusal => Assert.EndsWith("Use 0.3.11 or a later release.", refusal, StringComparison.Ordinal));
     }
 
     [Fact]
-    public void A_release_starts_after_any_of_its_own_decisions() =>
-        Assert.Null(ReleaseGuard.Refusal(Version, NoNote, DecisionKinds.All.Select(kind => kind.Restriction).OfType<string>(), []));
-
-    [Fact]
-    public void A_later_restriction_in_the_note_the_data_or_on_a_member_is_named()
+    public void Beside_a_member_below_the_floor_both_ways_are_named()
     {
-        var note = new Dictionary<string, int> { [Later] = BoardSchema.Steps.Count + 1 };
-        string?[] refusals =
-        [
-            ReleaseGuard.Refusal(Version, note, [], []),
-            ReleaseGuard.Refusal(Version, NoNote, [RestrictionKind.Bans, Later], []),
-            ReleaseGuard.Refusal(Version, NoNote, [], [Member("0.3.11", Later)]),
-        ];
-        Assert.All(refusals, refusal => Assert.Contains($"has used: {Later}. ", refusal, StringComparison.Ordinal));
+        Assert.Null(ReleaseGuard.Refusal("0.2.1", null, [Member("0.1.3173", BoardSchema.Floor)]));
+        var refusal = ReleaseGuard.Refusal("0.2.1", null, [Member("0.1.2916", 27)]);
+        Assert.Contains("with 0.1.2916 on n2. Upgrade the ring to 0.1.3173 first. Or stop all nodes", refusal, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_release_that_skips_a_series_is_refused() =>
-        Assert.Contains("with 0.1.5 on n2", ReleaseGuard.Refusal(Version, NoNote, [], [Member("0.1.5")]), StringComparison.Ordinal);
+        Assert.Contains("each series", ReleaseGuard.Refusal(Version, null, [Member("0.1.3173", Step)]), StringComparison.Ordinal);
 
-    private static UpgradeReport Member(string version, params string[] kinds) =>
-        new("n2", version, new(), null, null) { Restrictions = kinds };
+    private static UpgradeReport Member(string version, int step) => new("n2", version, new(), null, null) { SchemaStep = step };
 }

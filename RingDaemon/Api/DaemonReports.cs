@@ -1,3 +1,4 @@
+using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
@@ -25,7 +26,7 @@ internal static class DaemonReports
             State = States.Of(agent.Phase, view.Find(name)?.Liveness ?? Liveness.Alive),
             Phase = States.Of(agent.Phase),
             Serving = agent.Serving,
-            Writable = agent.Writable,
+            Writable = agent.Writable && view.SchemaStep >= BoardSchema.Floor,
             Why = WhyNotServing(agent, join),
             ServerId = identity?.ServerId ?? 0,
             Origin = identity?.Origin ?? "",

@@ -16,24 +16,21 @@ internal static class UpgradeEndpoints
     {
         var version = ReleaseVersion.Current;
         var startId = Guid.NewGuid().ToString("N");
-        v1.MapGet(
-            "/upgrade",
-            async (NodeSettings settings, UpgradeLock held, RingSettingsKeeper ring, bool? restrictions, CancellationToken cancel) =>
-                new UpgradeReport(
-                    settings.Name,
-                    version,
-                    held.Journal,
-                    held.HeldBy,
-                    IsInstalled(settings) ? InstallerMailbox.Report() : null
-                )
-                {
-                    Restrictions = restrictions == true ? await RestrictionReader.KindsAsync(settings, ring.Current, cancel) : null,
-                    SchemaStep = BoardSchema.Steps.Count,
-                    IsForeground = Installation.IsForeground,
-                    StartId = HasUpkeep(settings) ? startId : null,
-                }
-        );
-        v1.MapPost("/upgrade/lease", HoldAsync);
+        v1.MapGet("/upgrade", (NodeSettings settings, UpgradeLock held, NeededReleaseFile needed) => new UpgradeReport(
+                settings.Name,
+                version,
+                held.Journal,
+                held.HeldBy,
+                IsInstalled(settings) ? InstallerMailbox.Report() : null
+            )
+            {
+                Needs = needed.Current,
+                Restrictions = needed.Names,
+                SchemaStep = BoardSchema.Steps.Count,
+                IsForeground = Installation.IsForeground,
+                StartId = HasUpkeep(settings) ? startId : null,
+            });
+        v1.MapPost("/upgrade/lease", Hold);
         v1.MapPost("/upgrade/file", ReceiveAsync).WithMetadata(new RequestSizeLimitAttribute(InstallerRequest.MaxFileBytes));
         v1.MapPost("/upgrade/installer", Ask);
         v1.MapPost("/upgrade/restart", Restart);
@@ -60,20 +57,17 @@ internal static class UpgradeEndpoints
     private static bool HasUpkeep(NodeSettings settings) =>
         (Installation.HasThisProgram || Installation.IsForeground) && settings.SettingsFile == Installation.SettingsFile;
 
-    private static async Task<IResult> HoldAsync(
-        UpgradeLock held,
-        LeaseRequest request,
-        bool? diverts,
-        NodeSettings settings,
-        RingSettingsKeeper ring,
-        CancellationToken cancel
-    )
+    private static IResult Hold(UpgradeLock held, LeaseRequest request, bool? diverts, NeededReleaseFile needed)
     {
         if (request is not { Run: not null, Journal: { Before: not null, Newest: not null } })
             return Results.Problem("run and journal are required.", statusCode: 400);
-        var refusal = await OlderCommandCheck.HoldAsync(held, request, ReleaseVersion.Current, () =>
-            RestrictionReader.KindsAsync(settings, ring.Current, cancel)
-        );
+        // An older command does not know how far it may go back. It can still end the upgrade to this release, and give up its lease.
+        if (request.Journal.Version is not null && request.SchemaStep < needed.Current?.SchemaStep)
+        {
+            held.Hold(new(request.Run, held.Journal, Ends: true));
+            return Results.Problem("This command is older than the ring. Use that of the release that the nodes run.", statusCode: 409);
+        }
+        var refusal = held.Hold(request);
         if (refusal is null && diverts == true)
             held.Divert(request.Run);
         return refusal is null ? Results.Ok(new { }) : Results.Problem(refusal, statusCode: 409);

@@ -85,6 +85,13 @@ internal static class NodeCheckServices
             .AddSingleton(p => (ISecondSource)p.GetRequiredService<IReplicationServer>())
             .AddSingleton<SecondSourceCheck>()
             .AddSingleton<INodeCheck>(p => p.GetRequiredService<SecondSourceCheck>());
+        services.AddSingleton<INodeCheck>(p => new SchemaStepCheck(
+            settings,
+            () => p.GetRequiredService<IMembership>().Current,
+            () => p.GetRequiredService<RingAgent>().Report.Writable,
+            p.GetRequiredService<UpgradeLock>(),
+            p.GetRequiredService<NeededReleaseFile>()
+        ));
         AddServerChecks(services, settings, accounts);
         services.AddHangCheck(settings, accounts);
         services.AddSingleton<NodeChecks>().AddHostedService(p => p.GetRequiredService<NodeChecks>());

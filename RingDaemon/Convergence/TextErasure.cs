@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.Node.Database;
+using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.Node.Tables;
 using Connect.RingDaemon.Audit;
@@ -28,9 +29,9 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
 
     private static readonly string[] Restrictions = [.. Rules.Select(search => search.Rule.Needs).OfType<string>().Distinct()];
 
-    /// <summary>Whether this node can write a <see cref="RestrictionKind"/> now: no member has an earlier release, or may return to
-    /// one.</summary>
-    public Func<string, bool> MayBegin { get; init; } = _ => true;
+    /// <summary>True while an upgrade from <see cref="ReleaseVersion.OfFloor"/> runs. Its daemons begin no rule with <see
+    /// cref="Erasure.Needs"/> then, and a node that did would differ from them.</summary>
+    public Func<bool> IsBesideFloor { get; init; } = () => false;
 
     /// <summary>The number of decisions that can bring work: erasures, and moves, which can have copied an erased post.</summary>
     public Task<long> CountAsync(CancellationToken cancel) =>
@@ -58,7 +59,7 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
             return [];
         var changed = await database.RunAsync(c => Erase(c, Searches(c, decisions)), Deadline, cancel);
         foreach (var restriction in Restrictions)
-            if (await database.RunAsync(c => Begin(c, restriction, decisions), Deadline, cancel))
+            if (!IsBesideFloor() || await database.RunAsync(c => HasBegun(c, restriction), Deadline, cancel))
                 changed.AddRange(await database.RunAsync(c => Erase(c, SearchesOf(c, restriction, decisions)), Deadline, cancel));
         var byTable = changed.GroupBy(c => c.Table, c => c.Rows).ToDictionary(table => table.Key, table => table.Sum());
         if (byTable.Count > 0)
@@ -70,29 +71,10 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
         return byTable;
     }
 
-    /// <summary>The restriction is replicated, so all daemons begin together. It ends the way back to earlier releases, so it is written
-    /// only when a row has something to lose.</summary>
-    /// <returns>True if this server has it now.</returns>
-    private bool Begin(DbConnection connection, string restriction, List<(string Kind, byte[] Subject)> decisions)
-    {
-        if (Read(connection, $"SELECT id FROM {Table("restriction")} WHERE kind = '{restriction}' LIMIT 1").Count > 0)
-            return true;
-        // It asks again, because an upgrade can begin, or the node become read-only, during the search.
-        if (
-            !MayBegin(restriction)
-            || SearchesOf(connection, restriction, decisions).All(s => Find(connection, s).Count == 0)
-            || !MayBegin(restriction)
-        )
-            return false;
-        connection.Execute(
-            $"INSERT INTO {Table("restriction")} (id, node, kind) VALUES (@id, @@server_id, '{restriction}')",
-            new { id = Uuid7.ToBytes(Guid.CreateVersion7()) }
-        );
-        audit.Add("erase", $"all members have the rules for {restriction}", "going back to a release without them is refused");
-        return true;
-    }
+    private bool HasBegun(DbConnection connection, string restriction) =>
+        Read(connection, $"SELECT id FROM {Table("restriction")} WHERE kind = '{restriction}' LIMIT 1").Count > 0;
 
-    /// <summary>What daemons of all releases erase.</summary>
+    /// <summary>The rules that need no restriction.</summary>
     private static IEnumerable<Search> Searches(DbConnection connection, List<(string Kind, byte[] Subject)> decisions)
     {
         var erased = decisions.ToLookup(decision => GroupOf(decision.Kind), decision => decision.Subject);
@@ -144,7 +126,7 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
             .Query<(string, byte[])>($"SELECT DISTINCT value, subject_id FROM {Table("decision")} WHERE property = '{Erasure.Property}'")
             .AsList();
 
-    /// <summary>Daemons of earlier releases ignore the kind of a decision, and all must erase the same rows. The many rules for accounts
+    /// <summary>The rules without a restriction ignore the kind of a decision, and rules never change. The many rules for accounts
     /// run only for accounts, so that they cost other boards nothing. Reports and invited addresses are many, and no other rule finds
     /// their ids.</summary>
     private static string GroupOf(string kind) =>

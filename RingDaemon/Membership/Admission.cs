@@ -22,6 +22,9 @@ public sealed record JoinRequest(
 {
     /// <inheritdoc cref="MemberFacts.HasCertificate"/>
     public bool HasCertificate { get; init; }
+
+    /// <summary>The last schema step of its release; 0 if that is too old to say.</summary>
+    public int SchemaStep { get; init; }
 }
 
 /// <summary>The member's answer.</summary>
@@ -115,6 +118,9 @@ public static class Admission
         if (isNew && !executed.Only(request.Origin).IsEmpty)
             return $"the origin {request.Origin} was already used by another server, and an id is never used twice. "
                 + $"Give the server the id {NextServerId(view)}.";
+        if (view.SchemaStep > Math.Max(request.SchemaStep, BoardSchema.Floor))
+            return $"{request.Name} runs an older release than the ring, which has schema step {view.SchemaStep}. "
+                + "Install the ring's release there.";
         return null;
     }
 

@@ -19,7 +19,7 @@ Parameters:
     AllowedPattern: "[a-z0-9.-]+"
   PackageKey:
     Type: String
-    Description: The package in the bucket, like connect_0.1.250_amd64.deb. Its signature has the same name and .sig
+    Description: The package in the bucket, like connect_0.2.250_amd64.deb. Its signature has the same name and .sig
     AllowedPattern: "[A-Za-z0-9/._-]+[.]deb"
   ReleaseKey:
     Type: String

@@ -121,7 +121,7 @@ public sealed class EveryTableTests : IDisposable
 
     private async Task ErasureLastsAsync(SampleRows sample, List<NewRow> rows, List<NewRow> others)
     {
-        var daemon = new TextErasure(_database, _node.Settings, new Audit()) { MayBegin = _ => false };
+        var daemon = new TextErasure(_database, _node.Settings, new Audit()) { IsBesideFloor = () => true };
         var (original, untouched) = (await ReadAsync(rows), await ReadAsync(others));
         var erasures = rows.SelectMany(r => r.Table.Erasure, (row, rule) => (Row: row, Rule: rule)).ToList();
         erasures.RemoveAll(e => e.Rule.Of is Erasure.Account or Erasure.Title || e.Rule.Needs is not null); // see PlantedWordTests

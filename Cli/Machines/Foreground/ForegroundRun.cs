@@ -75,11 +75,8 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
     {
         while (true)
         {
-            // Before a file is changed. The set-up asks again when the database server runs.
             ForegroundRestore.RequireFinished();
-            if (MachineSetup.IsEnrolled)
-                await ReleaseGuard.RequireAsync(cancel);
-            else if (peers is null && !InstalledNode.Exists && RingSearch.ReadFolder() == FolderContent.Data)
+            if (peers is null && !InstalledNode.Exists && RingSearch.ReadFolder() == FolderContent.Data)
                 throw new SettingsException(
                     $"{Installation.Home} has had a board, but {Installation.SettingsFile} is missing. Bring the lost files back, "
                         + "name members in --peers, or use an empty folder for a new board."

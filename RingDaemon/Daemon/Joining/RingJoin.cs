@@ -201,6 +201,7 @@ public sealed partial class RingJoin(
         )
         {
             HasCertificate = settings.Database.MemberTls().Client is not null,
+            SchemaStep = BoardSchema.Steps.Count,
         };
     }
 

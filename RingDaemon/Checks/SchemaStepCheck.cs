@@ -1,0 +1,41 @@
+using Connect.Node.Database;
+using Connect.Node.Ring;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Membership;
+
+namespace Connect.RingDaemon.Checks;
+
+/// <summary>Follows the schema steps of the members. It reports those below <see cref="BoardSchema.Floor"/>, which keep this node from
+/// writing. When an upgrade to this release's step has finished, it saves that the ring needs this release.</summary>
+public sealed class SchemaStepCheck(
+    NodeSettings settings,
+    Func<View> members,
+    Func<bool> isWritable,
+    UpgradeLock upgrade,
+    NeededReleaseFile needed
+) : INodeCheck
+{
+    /// <summary>It reads only memory.</summary>
+    public TimeSpan Every => TimeSpan.FromSeconds(1);
+
+    public Task<CheckResult> RunAsync(CancellationToken cancel) => Task.FromResult(Run(members()));
+
+    private CheckResult Run(View view)
+    {
+        if (view.Members.Where(m => m.Liveness != Liveness.Left && m.Facts.SchemaStep < BoardSchema.Floor).ToList() is [_, ..] old)
+            return CheckResult.Problem(
+                new(
+                    settings.Name,
+                    ProblemKind.CannotWrite,
+                    $"a release before {ReleaseVersion.OfFloor} was last seen on {string.Join(", ", old.Select(m => m.Name))}",
+                    "start this release there too, or forget a node that will not return (docs/operate/upgrades.md)"
+                )
+            );
+        // A node that writes knows its members. An upgrade can be rolled back until its end, also when all nodes have the step.
+        var step = BoardSchema.Steps.Count;
+        if (view.SchemaStep >= step && isWritable() && upgrade.Journal.Version is null && (needed.Current?.SchemaStep ?? 0) < step)
+            needed.Write(new(ReleaseVersion.Current, step));
+        return CheckResult.Passed;
+    }
+}
