@@ -6,7 +6,6 @@ using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
-using Connect.Node.Tables;
 using Connect.RingDaemon.Api;
 using Connect.RingDaemon.Api.History;
 using Connect.RingDaemon.Audit;
@@ -248,6 +247,7 @@ public static class DaemonHost
             .AddSingleton<PeerEnrollment>()
             .AddSingleton(p => ActivatorUtilities.CreateInstance<UpgradeLock>(p).Running(ReleaseVersion.Current))
             .AddSingleton<NeededReleaseFile>()
+            .AddSingleton<Func<NeededRelease?>>(p => () => p.GetRequiredService<NeededReleaseFile>().Current)
             .AddSingleton<JoinCalls>()
             .AddSingleton<IJoinCalls>(p => p.GetRequiredService<JoinCalls>());
         services.AddSingleton<RingJoin>().AddHostedService(p => p.GetRequiredService<RingJoin>());
@@ -328,7 +328,7 @@ public static class DaemonHost
         {
             IsBesideFloor = () =>
                 p.GetRequiredService<UpgradeLock>().Journal.Version is not null
-                && p.GetRequiredService<NeededReleaseFile>().Current is null,
+                && p.GetRequiredService<IMembership>().Current.SchemaStep <= BoardSchema.Floor,
         });
         services.AddHostedService<ErasureWatch>();
         services.AddSingleton<ILatestRevisions>(_ => new LatestRevisions(

@@ -26,8 +26,7 @@ internal static class ReleaseGuard
     /// <returns>Null if this release can run.</returns>
     internal static string? Refusal(string version, NeededRelease? needed, IReadOnlyList<UpgradeReport> members)
     {
-        var newest = members.Select(member => member.Needs).Append(needed).MaxBy(release => release?.SchemaStep);
-        if (newest?.Refusal(version, BoardSchema.Steps.Count) is { } refusal)
+        if (NeededRelease.Of([needed, .. members.Select(member => member.Needs)])?.Refusal(version, BoardSchema.Steps.Count) is { } refusal)
             return refusal;
         if (members.FirstOrDefault(member => member.SchemaStep < BoardSchema.Floor) is { } old)
             return $"{Beside(old)} Upgrade the ring to {ReleaseVersion.OfFloor} first. Or stop all nodes, and then start each one with "
@@ -41,10 +40,10 @@ internal static class ReleaseGuard
 
     private static async Task<UpgradeReport[]> MembersAsync(NodeSettings node, CancellationToken cancel)
     {
-        var saved = new MembershipStore(node.Resolve(node.StateFolder)).Load(out _).Where(member => member.Liveness != Liveness.Left);
+        var saved = new MembershipStore(node.Resolve(node.StateFolder)).Load(out _);
         // The node's own entry can have its former address.
-        var others = saved.Where(member => member.Facts.Name != node.Name).Select(member => member.Facts.DaemonUrl);
-        var daemons = others.Union(node.Daemon.Join).Where(url => url != node.Daemon.Url);
+        var others = saved.Where(member => member.Liveness != Liveness.Left && member.Facts.Name != node.Name);
+        var daemons = (saved.IsEmpty ? node.Daemon.Join : others.Select(member => member.Facts.DaemonUrl)).Except([node.Daemon.Url]);
         return [.. (await Task.WhenAll(daemons.Select(AskAsync))).OfType<UpgradeReport>()];
 
         async Task<UpgradeReport?> AskAsync(string url)

@@ -9,11 +9,8 @@ internal static class GoingBack
 {
     /// <summary>Why the release must not be installed; null if nothing is known against it.</summary>
     /// <param name="programs">As in <see cref="INodeInstaller.ProgramsOf"/>.</param>
-    public static string? Obstacle(Release release, string? programs, IReadOnlyList<UpgradeReport> nodes)
-    {
-        var step = StepIn(programs);
-        return nodes.Select(node => node.Needs?.Refusal(release.Version, step)).FirstOrDefault(refusal => refusal is not null);
-    }
+    public static string? Obstacle(Release release, string? programs, IReadOnlyList<UpgradeReport> nodes) =>
+        NeededRelease.Of(nodes.Select(node => node.Needs))?.Refusal(release.Version, StepIn(programs));
 
     /// <summary>Counts the steps among the resources of the programs, without running them. Null if they cannot be read.</summary>
     private static int? StepIn(string? programs)

@@ -31,7 +31,7 @@ internal sealed class FolderSource(string folder) : IReleaseSource
     public void Dispose() { }
 }
 
-/// <summary>A Git repository with tags like <c>v0.1.250</c>. The top folder of each tag has the files of <c>scripts/package</c>. Nothing is
+/// <summary>A Git repository with tags like <c>v0.2.250</c>. The top folder of each tag has the files of <c>scripts/package</c>. Nothing is
 /// built or run from it.</summary>
 internal sealed class GitSource(string url) : IReleaseSource
 {

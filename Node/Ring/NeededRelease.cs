@@ -6,6 +6,10 @@ namespace Connect.Node.Ring;
 /// <param name="SchemaStep">Its last schema step.</param>
 public sealed record NeededRelease(string Version, int SchemaStep)
 {
+    /// <summary>What a ring needs whose nodes need these. A node that joined later has reached the step with a later release.</summary>
+    public static NeededRelease? Of(IEnumerable<NeededRelease?> nodes) =>
+        nodes.OfType<NeededRelease>().OrderBy(release => release.Version, ReleaseVersion.Order).MaxBy(release => release.SchemaStep);
+
     /// <summary>Why a release must not run the ring; null if it can.</summary>
     /// <param name="step">Its last schema step. If that is null, the version decides.</param>
     public string? Refusal(string version, int? step) =>

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Connect.Node.Ring;
 
-/// <summary>Versions of Connect, like <c>0.1.250</c>. The first two numbers are the series.</summary>
+/// <summary>Versions of Connect, like <c>0.2.250</c>. The first two numbers are the series.</summary>
 public static partial class ReleaseVersion
 {
     /// <summary>The version of programs that were built in a checkout.</summary>

@@ -190,7 +190,7 @@ public abstract class AdministratorStories(TestRing ring)
     public async Task An_upgraded_node_serves_before_its_server_has_the_new_tables_and_gets_them_at_the_next_start()
     {
         await ring.BeginAsync();
-        var olderStep = CoreTables.EndedSession.Step - 1;
+        const int olderStep = BoardSchema.Floor;
         var newer = ExpectedTables.NamesAfter(BoardSchema.Steps.Count).Except(ExpectedTables.NamesAfter(olderStep)).ToList();
         foreach (var node in ring.Names) // an earlier story may have signed in, but during an upgrade these tables are empty
         foreach (var table in newer)
@@ -206,7 +206,6 @@ public abstract class AdministratorStories(TestRing ring)
             .ExecuteAsync(
                 $"""
                 SET sql_log_bin = 0; DROP TABLE {string.Join(',', newer)};
-                DROP INDEX by_origin ON read_mark; DROP INDEX by_origin ON attention; DROP INDEX by_origin ON draft;
                 ALTER SQL SECURITY INVOKER VIEW {BoardSchema.StepView} AS SELECT {olderStep} AS step
                 """
             );

@@ -5,6 +5,7 @@ using Connect.Cli;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Node;
+using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
@@ -485,17 +486,10 @@ public abstract class RingStories(TestRing ring)
         var before = await ring.StatusAsync();
         var keys = ClusterKeys.Load(ring.Local.Folder.KeyFile);
         var identity = before!.Nodes[0];
-        var fine = new JoinRequest(
-            "n9",
-            ring.Engine,
-            identity.Engine,
-            99,
-            "99",
-            "http://127.0.0.1:7999",
-            DateTimeOffset.UtcNow,
-            null,
-            null
-        );
+        var fine = new JoinRequest("n9", ring.Engine, identity.Engine, 99, "99", "http://127.0.0.1:7999", DateTimeOffset.UtcNow, null, null)
+        {
+            SchemaStep = BoardSchema.Steps.Count,
+        };
 
         // about 3600 s off
         Assert.Contains("36", await RefusalAsync(keys, fine with { Clock = DateTimeOffset.UtcNow.AddHours(1) }), StringComparison.Ordinal);
@@ -511,6 +505,12 @@ public abstract class RingStories(TestRing ring)
         );
         Assert.Contains("already holds", await RefusalAsync(keys, fine with { Foreign = "the schemas shop" }), StringComparison.Ordinal);
         Assert.Contains("never used twice", await RefusalAsync(keys, fine with { ServerId = identity.ServerId }), StringComparison.Ordinal);
+        await Eventually.IsTrueAsync(async () =>
+            (await RefusalAsync(keys, fine with { SchemaStep = 0, ServerId = identity.ServerId })).Contains(
+                "later release",
+                StringComparison.Ordinal
+            )
+        );
         Assert.Equal("403", await RefusalAsync(new ClusterKeys([new byte[32]]), fine));
         var wrongEngine = await Assert.ThrowsAsync<LocalRingException>(() =>
             ring.Local.JoinAsync(

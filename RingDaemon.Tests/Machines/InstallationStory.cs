@@ -18,7 +18,7 @@ namespace Connect.RingDaemon.Tests.Machines;
 public sealed class InstallationStory(ITestOutputHelper output) : MachineStory(output)
 {
     private const string Passphrase = "CONNECT_BACKUP_PASSPHRASE=only-for-this-test";
-    private const string NextVersion = "0.2.0";
+    private const string NextVersion = "0.3.0";
     private const string Upgrade = $"connect upgrade {NextVersion} --from /shared/releases";
 
     [Fact]

@@ -77,19 +77,6 @@ public class AdmissionTests
         Assert.NotNull(OnTheSmallerSide(returning with { DaemonUrl = "http://127.0.0.1:7099" }).NotNow);
     }
 
-    [Theory]
-    [InlineData(BoardSchema.Floor, 0, true)]
-    [InlineData(BoardSchema.Floor + 1, 0, false)]
-    [InlineData(BoardSchema.Floor + 2, BoardSchema.Floor + 1, false)]
-    [InlineData(BoardSchema.Floor + 1, BoardSchema.Floor + 2, true)]
-    public void A_node_is_refused_if_its_release_lacks_a_step_that_all_members_have(int ofRing, int ofNode, bool isAdmitted)
-    {
-        var view = Members.View("n1 n2");
-        view = view with { Members = [.. view.Members.Select(m => m with { Facts = m.Facts with { SchemaStep = ofRing } })] };
-        var refusal = Admission.Refuse(Newcomer with { SchemaStep = ofNode }, view, view.Members[0].Facts, "ring-a", Now, Executed);
-        Assert.Equal(isAdmitted, refusal is null);
-    }
-
     private static JoinReply OnTheSmallerSide(JoinRequest request) =>
         Admission.Judge(request, Members.View("n1! n2"), "n2", "ring-a", Now, Executed, "it sees 1 of 2 members");
 

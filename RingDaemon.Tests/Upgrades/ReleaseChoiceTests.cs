@@ -96,6 +96,9 @@ public sealed class ReleaseChoiceTests : IDisposable
         Assert.Contains("Use 0.1.5 or a later release", refusal.Message, StringComparison.Ordinal);
         Assert.Null(GoingBack.Obstacle(new("0.1.6"), null, [_node]));
 
+        var founder = _node with { Needs = new("0.1.4", BoardSchema.Steps.Count) };
+        Assert.Null(GoingBack.Obstacle(new("0.1.4"), null, [_node, founder]));
+
         // The programs count for more than the number.
         Assert.Null(GoingBack.Obstacle(new("0.1.4"), AppContext.BaseDirectory, [_node]));
         File.Copy(typeof(Release).Assembly.Location, _folder.At("Connect.Node.dll")); // it has no schema steps

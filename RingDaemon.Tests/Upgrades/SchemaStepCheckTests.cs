@@ -44,6 +44,7 @@ public sealed class SchemaStepCheckTests : IDisposable
         await File.WriteAllTextAsync(_folder.At("restrictions.json"), """{"bans":12,"dates with their own time or place":29}""");
         Assert.Empty((await RunAsync(BoardSchema.Floor)).Problems);
         await RunAsync(Step, isWritable: false);
+        await RunAsync(Step, hasBoard: false);
         _upgrade.Hold(new("run", new() { Serial = 1, Version = "0.2.0" }));
         await RunAsync(Step);
         Assert.Null(Needed);
@@ -62,10 +63,14 @@ public sealed class SchemaStepCheckTests : IDisposable
         Assert.Equal(new("0.2.1", Step), Needed);
     }
 
-    private Task<CheckResult> RunAsync(int stepOfOther, Liveness other = Liveness.Alive, bool isWritable = true)
+    private Task<CheckResult> RunAsync(int stepOfOther, Liveness other = Liveness.Alive, bool isWritable = true, bool hasBoard = true)
     {
         var view = Members.View("n1 n2");
-        Member With(int index, int step) => view.Members[index] with { Facts = view.Members[index].Facts with { SchemaStep = step } };
+        Member With(int index, int step) =>
+            view.Members[index] with
+            {
+                Facts = view.Members[index].Facts with { SchemaStep = step, WebUp = hasBoard },
+            };
         view = view with { Members = [With(0, Step), With(1, stepOfOther) with { Liveness = other }] };
         return new SchemaStepCheck(_node, () => view, () => isWritable, _upgrade, new(_node)).RunAsync(default);
     }

@@ -61,8 +61,8 @@ internal static class UpgradeEndpoints
     {
         if (request is not { Run: not null, Journal: { Before: not null, Newest: not null } })
             return Results.Problem("run and journal are required.", statusCode: 400);
-        // An older command does not know how far it may go back. It can still end the upgrade to this release, and give up its lease.
-        if (request.Journal.Version is not null && request.SchemaStep < needed.Current?.SchemaStep)
+        // An older command does not know how far it may go back, so it can only install the release that runs here.
+        if (request.Journal.Version is { } wanted && wanted != ReleaseVersion.Current && request.SchemaStep < needed.Current?.SchemaStep)
         {
             held.Hold(new(request.Run, held.Journal, Ends: true));
             return Results.Problem("This command is older than the ring. Use that of the release that the nodes run.", statusCode: 409);

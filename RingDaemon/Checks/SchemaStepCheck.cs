@@ -23,7 +23,8 @@ public sealed class SchemaStepCheck(
 
     private CheckResult Run(View view)
     {
-        if (view.Members.Where(m => m.Liveness != Liveness.Left && m.Facts.SchemaStep < BoardSchema.Floor).ToList() is [_, ..] old)
+        var all = view.Members.Where(member => member.Liveness != Liveness.Left).Select(member => member.Facts).ToList();
+        if (all.FindAll(member => member.SchemaStep < BoardSchema.Floor) is [_, ..] old)
             return CheckResult.Problem(
                 new(
                     settings.Name,
@@ -32,9 +33,11 @@ public sealed class SchemaStepCheck(
                     "start this release there too, or forget a node that will not return (docs/operate/upgrades.md)"
                 )
             );
-        // A node that writes knows its members. An upgrade can be rolled back until its end, also when all nodes have the step.
+        // A node that writes knows its members. An upgrade can be rolled back until the last node serves and the command has ended.
         var step = BoardSchema.Steps.Count;
-        if (view.SchemaStep >= step && isWritable() && upgrade.Journal.Version is null && (needed.Current?.SchemaStep ?? 0) < step)
+        var allServe =
+            isWritable() && all.TrueForAll(member => member is { Phase: Phase.Serving, WebUp: true } && member.SchemaStep >= step);
+        if (allServe && upgrade.Journal.Version is null && (needed.Current?.SchemaStep ?? 0) < step)
             needed.Write(new(ReleaseVersion.Current, step));
         return CheckResult.Passed;
     }

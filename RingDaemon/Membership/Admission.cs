@@ -118,9 +118,6 @@ public static class Admission
         if (isNew && !executed.Only(request.Origin).IsEmpty)
             return $"the origin {request.Origin} was already used by another server, and an id is never used twice. "
                 + $"Give the server the id {NextServerId(view)}.";
-        if (view.SchemaStep > Math.Max(request.SchemaStep, BoardSchema.Floor))
-            return $"{request.Name} runs an older release than the ring, which has schema step {view.SchemaStep}. "
-                + "Install the ring's release there.";
         return null;
     }
 

@@ -89,6 +89,7 @@ internal sealed class DaemonProcess : SynchronizationContext
             new SimulatedJoinCalls(daemon, Calls, ring),
             Agent,
             state,
+            () => null,
             daemon,
             _time,
             new SimulatedLog<RingJoin>(daemon.Name, ring)

@@ -1,4 +1,5 @@
 using Connect.Node.Database;
+using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Membership;
@@ -20,6 +21,7 @@ public sealed partial class RingJoin(
     IJoinCalls members,
     RingAgent agent,
     StoredState state,
+    Func<NeededRelease?> needs,
     IAudit audit,
     TimeProvider time,
     ILogger<RingJoin> log
@@ -49,6 +51,8 @@ public sealed partial class RingJoin(
             var ringId = (await DataOwnerAsync(cancel)).RingId?.ToString();
             if (own.Data?.OtherRing is { } other)
                 return new(null, $"the database server of {settings.Name} cannot be used: {other}", null, null);
+            if (needs()?.Refusal($"the release on {request.Name}", request.SchemaStep) is { } old)
+                return new(old, null, ringId, null);
             var quorum = agent.Report.Quorum;
             var reply = Admission.Judge(
                 request,
