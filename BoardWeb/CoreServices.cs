@@ -45,7 +45,7 @@ internal static class CoreServices
         services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>().AddSingleton<MoreReaders>();
         ActingGate.Add(services);
         services.AddProjection<RowDates>().AddHostedService<RowDating>();
-        services.AddSingleton<RightsKeeper>().AddHostedService(p => p.GetRequiredService<RightsKeeper>());
+        services.AddSingleton<SchemaFloor>().AddSingleton<RightsKeeper>().AddHostedService(p => p.GetRequiredService<RightsKeeper>());
         services
             .AddProjection<MergedAccounts>()
             .AddProjection<NameChanges>()

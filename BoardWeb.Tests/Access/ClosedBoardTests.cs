@@ -153,23 +153,6 @@ public sealed partial class ClosedBoardTests(AccessBoards boards) : IAsyncLifeti
     }
 
     [Fact]
-    public async Task Closing_waits_until_all_nodes_enforce_it_and_then_forbids_going_back()
-    {
-        await using (var behind = await BoardNode.StartAsync(_board.Server, "n3", schemaStep: EntrySettings.Step - 1))
-        {
-            await behind.ReadyAsync();
-            using var http = behind.Client(_board.Token, retries: false);
-            var refused = await http.PatchAsJsonAsync("/api/v1/settings/entry", new { membersOnly = true });
-            Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        }
-        await _board.Node.StepAsync();
-        Assert.False(Current.Entry.MembersOnly);
-        await CloseAsync();
-        var database = _board.Node.Service<BoardDatabase>();
-        Assert.Contains(EntrySettings.Restriction, await database.ReadAsync(c => c.Query<string>("SELECT kind FROM restriction").ToList()));
-    }
-
-    [Fact]
     public async Task After_a_partition_the_later_choice_counts_also_if_it_arrived_first()
     {
         await CloseAsync(false);

@@ -105,13 +105,9 @@ public sealed class OldTokenTests(AccessBoards boards)
 
     [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
-    public async Task The_upgrade_counts_only_working_tokens_of_people_whose_creator_is_unknown(string engine)
+    public async Task Only_tokens_of_people_whose_creator_is_unknown_need_a_confirmation(string engine)
     {
         var board = await boards.OnAsync(engine);
-        var node = BoardNode.SettingsFor(board.Server, "n1", board.Server.Folder);
-        node.Database.AccountsFile = Path.Combine(board.Server.Folder, "with-daemon.json");
-        (DatabaseAccounts.Generate() with { Daemon = new("tester", "Aa1_tester") }).Save(node.Database.AccountsFile);
-        var before = await CountAsync();
         var (person, program) = (await board.PersonAsync(), $"Program {Guid.NewGuid():N}"[..20]);
         await board.CallAsync("POST tokens", new { account = program });
         await board.CallAsync("POST tokens", new { account = person.Name });
@@ -125,18 +121,11 @@ public sealed class OldTokenTests(AccessBoards boards)
         ];
         foreach (var token in working)
             await board.CallAsync("GET conversations", by: token);
-        await WriteAsync(board, person.Id, "read until-1000");
-        await board.CallAsync($"DELETE tokens/{(await WriteAsync(board, person.Id, "read")).Id}", by: person.Token);
-        Assert.Equal(before, await CountAsync());
-
-        await WriteAsync(board, person.Id, null);
-        await WriteAsync(board, person.Id, "read until-9000000000");
-        Assert.Equal(before + 2, await CountAsync());
-        var withOldTables =
-            $"SELECT COUNT(*) FROM api_token t WHERE t.account_id = 0x{person.Id:N} AND {UnconfirmedTokens.Is(hasPolls: false)}";
-        Assert.Equal(4, await board.Node.Service<BoardDatabase>().ReadAsync(c => c.ExecuteScalar<int>(withOldTables)));
-
-        async Task<int> CountAsync() => (await TokenCheck.CountAsync([board.Node.Settings, node], default))!.Value;
+        foreach (var scopes in new[] { null, AllScopes })
+        {
+            var (_, old) = await WriteAsync(board, person.Id, scopes);
+            Assert.Equal(HttpStatusCode.Forbidden, await board.StatusAsync("GET conversations", by: old));
+        }
     }
 
     [Fact]
@@ -150,16 +139,5 @@ public sealed class OldTokenTests(AccessBoards boards)
         var (_, later) = await WriteAsync(board, person.Id, AllScopes, isOld: false);
         Assert.Equal(HttpStatusCode.Forbidden, await board.StatusAsync("GET conversations", by: earlier));
         Assert.Equal(HttpStatusCode.OK, await board.StatusAsync("GET conversations", by: later));
-    }
-
-    [Theory]
-    [InlineData(null, "0.2.0", true)]
-    [InlineData(null, null, true)]
-    [InlineData(null, "0.1.1098", false)]
-    [InlineData(UnconfirmedTokens.Step, "0.2.0", false)]
-    public void Tokens_are_counted_for_the_upgrade_that_limits_them(int? step, string? release, bool applies)
-    {
-        UpgradeReport[] nodes = [new("n1", "0.1.1507", new(), null, null) { SchemaStep = step }];
-        Assert.Equal(applies, TokenCheck.Applies(release is null ? null : new(release), nodes));
     }
 }

@@ -87,17 +87,13 @@ public sealed class ProgramAccessTests(AccessBoards boards)
     }
 
     [Fact]
-    public async Task A_ban_writes_the_sign_outs_that_earlier_releases_need_and_forbids_going_back()
+    public async Task A_ban_of_an_administrator_ends_the_sessions_of_their_programs_for_good()
     {
         _board = await boards.OnAsync();
         var admin = await _board.PersonAsync(Roles.Administrator);
         var program = await ProgramAsync(admin, Roles.Administrator);
-        var before = await RecordedAsync();
-        await _board.RestrictAsync(await _board.PersonAsync());
-        Assert.Equal(before, await RecordedAsync());
 
         await _board.RestrictAsync(admin);
-        Assert.Equal(before + 1, await RecordedAsync());
         Assert.NotNull((await _board.AccountAsync(program.Name)).SignedOutAt);
         using var refused = await _board.SendAsync("GET channels", null, program.Token);
         Assert.Contains("administrator who is banned", await refused.Content.ReadAsStringAsync());
@@ -105,11 +101,6 @@ public sealed class ProgramAccessTests(AccessBoards boards)
         await _board.RestrictAsync(admin, on: false);
         await _board.CallAsync("GET channels", by: program.Token);
         Assert.Null((await program.Browser.GoAsync("/")).QuerySelector(".me"));
-
-        Task<int> RecordedAsync() =>
-            _board
-                .Node.Service<BoardDatabase>()
-                .ReadAsync(c => c.ExecuteScalar<int>($"SELECT COUNT(*) FROM restriction WHERE kind = '{NewRestriction.ProgramAccess}'"));
     }
 
     [Fact]

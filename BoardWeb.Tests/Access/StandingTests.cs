@@ -188,27 +188,4 @@ public sealed class StandingTests(AccessBoards boards)
             Assert.Equal(work ? "on" : "off", (string?)(await board.CallAsync($"GET hooks/{hook}"))["state"]);
         }
     }
-
-    [Fact]
-    public async Task Restrictions_are_recorded_and_new_ones_possible_only_when_all_members_have_their_step()
-    {
-        var board = await boards.OnAsync();
-        var person = await board.PersonAsync();
-        var (before, body) = (await RecordedAsync(), new { until = DateTimeOffset.UtcNow.AddDays(1) });
-        await using var mixed = await BoardNode.StartAsync(board.Server, "n2", schemaStep: CoreTables.Restriction.Step - 1);
-        await mixed.ReadyAsync();
-        using HttpClient admin = mixed.Client(board.Token),
-            once = mixed.Client(board.Token, retries: false);
-        Assert.Equal(
-            HttpStatusCode.ServiceUnavailable,
-            (await once.PutAsJsonAsync($"/api/v1/accounts/{person.Id}/read-only", body)).StatusCode
-        );
-        Assert.Equal(HttpStatusCode.OK, (await admin.PutAsJsonAsync($"/api/v1/accounts/{person.Id}/ban", body)).StatusCode);
-        Assert.Equal(before, await RecordedAsync());
-        await board.RestrictAsync(person);
-        Assert.Equal(before + 1, await RecordedAsync());
-
-        Task<int> RecordedAsync() =>
-            board.Node.Service<BoardDatabase>().ReadAsync(c => c.ExecuteScalar<int>("SELECT COUNT(*) FROM restriction"));
-    }
 }

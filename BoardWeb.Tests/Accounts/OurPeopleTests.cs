@@ -303,21 +303,6 @@ public sealed partial class OurPeopleTests(OrganizationStage stage) : IClassFixt
     }
 
     [Fact]
-    public async Task A_rule_waits_for_all_nodes_and_ends_the_way_back()
-    {
-        await using var mixed = await BoardNode.StartAsync(Ring.Server, "n3", s => s.Web.SignIn = Ring.A.Settings.Web.SignIn, 21);
-        await mixed.ReadyAsync();
-        var owner = stage.Person(node: mixed).Browser;
-        await owner.SignInAsync("administrator", Ring.Token);
-        await owner.GoAsync(Page);
-        Has(await owner.SendAsync("#try-acme", ("Accepted", "acme.example")), "Upgrade them first");
-        await stage.RequireAsync();
-        var used = await Ring.SqlAsync(RestrictionKind.UsedOn);
-        Assert.Contains("rules for sign-in providers", RestrictionKind.Loss(used, 21));
-        Assert.Null(RestrictionKind.Loss(used, BoardSchema.Steps.Count));
-    }
-
-    [Fact]
     public async Task A_restored_board_stays_closed_and_names_the_provider_that_it_needs()
     {
         var (old, ann) = (await WithPasswordAsync(), stage.Person());

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
@@ -120,10 +121,12 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
     [Fact]
     public async Task Signing_out_says_if_it_is_only_effective_in_this_browser()
     {
-        await using var node = await BoardNode.StartAsync(mariaDb.Server, "n3", schemaStep: CoreTables.EndedSession.Step - 1);
+        await using var node = await BoardNode.StartAsync(mariaDb.Server, "n3");
         await node.ReadyAsync();
         using var reader = new PlainBrowser(node.Url);
         await reader.SignUpAsync($"Early {PageTests.Unique()}");
+        node.Daemon.Writable = false;
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteState>().Closed is not null), "writes are refused");
         var page = await reader.SendAsync(PlainBrowser.SignOut);
         Assert.Contains("signed out in this browser", page.QuerySelector("[role=status]")!.TextContent, StringComparison.Ordinal);
         Assert.Null(page.QuerySelector(".me"));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Heartbeats;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.BoardWeb.Web;
@@ -141,11 +142,11 @@ public sealed class HeartbeatTests(MariaDbStage ring)
     }
 
     [Fact]
-    public async Task Heartbeats_and_private_channels_are_written_only_when_every_member_knows_them()
+    public async Task Nothing_is_written_while_a_member_is_below_the_lowest_schema_step()
     {
         await using var server = await Server.StartAsync(Engine.MariaDB);
         var token = await BoardNode.CreateRingAsync(server);
-        await using var node = await BoardNode.StartAsync(server, "n1", schemaStep: 1);
+        await using var node = await BoardNode.StartAsync(server, "n1", schemaStep: BoardSchema.Floor - 1);
         await node.ReadyAsync();
         await Wait.UntilAsync(() => Task.FromResult(node.Daemon.Heartbeats is { CannotWrite: null }), "a heartbeat was told");
         Assert.Empty(node.Daemon.Heartbeats!.Heard!);
@@ -154,24 +155,50 @@ public sealed class HeartbeatTests(MariaDbStage ring)
 
         using var http = node.Client(token);
         using var withoutRetries = node.Client(token, retries: false);
-        var hidden = new
-        {
-            slug = "staff",
-            title = "Staff",
-            audience = "moderators",
-        };
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await withoutRetries.PostAsJsonAsync("/api/v1/channels", hidden)).StatusCode);
-        Assert.Equal(
-            HttpStatusCode.ServiceUnavailable,
-            (await withoutRetries.PatchAsJsonAsync("/api/v1/channels/general", new { audience = "members" })).StatusCode
-        );
+        var topic = new { title = "t", body = "b" };
+        using var refused = await withoutRetries.PostAsJsonAsync("/api/v1/channels/general/topics", topic);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
+        Assert.Contains("Upgrade them first", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        await node.Service<WrongPasswords>().AddAsync(Guid.NewGuid());
+        Assert.Equal(0, await administrator.RunAsync(c => c.ExecuteScalar<long>("SELECT COUNT(*) FROM wrong_password"), Soon));
 
-        node.Daemon.SchemaStep = BoardSchema.Steps.Count;
+        node.Daemon.SchemaStep = BoardSchema.Floor;
         await Wait.UntilAsync(
             () => Task.FromResult(node.Daemon.Heartbeats!.Heard is [{ Name: "n1", Node: 7, Counter: > 1 }]),
             "the row is updated"
         );
-        Assert.Equal(HttpStatusCode.Created, (await http.PostAsJsonAsync("/api/v1/channels", hidden)).StatusCode);
+        Assert.Equal(HttpStatusCode.Created, (await http.PostAsJsonAsync("/api/v1/channels/general/topics", topic)).StatusCode);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(BoardSchema.Floor - 1)]
+    public async Task A_board_waits_until_its_server_has_the_lowest_schema_step(int step)
+    {
+        await using var server = await Server.StartAsync(Engine.MariaDB);
+        var token = await BoardNode.CreateRingAsync(server);
+        using var administrator = Administrator(server);
+        var later = BoardSchema.Steps.Skip(step).SelectMany(statements => statements).ToList();
+        var tables = later.Select(sql => sql.Split(' ')).Where(words => words is ["CREATE", "TABLE", ..]).Select(words => words[5]);
+        await administrator.RunAsync(c => c.Execute($"DROP TABLE {string.Join(',', tables)}"), Soon);
+
+        await using var node = await BoardNode.StartAsync(server, "n1");
+        using var http = node.Client(token, retries: false);
+        foreach (var path in new[] { "/", "/sign-in", "/api/v1/channels" })
+            Assert.Equal((path, HttpStatusCode.ServiceUnavailable), (path, (await http.GetAsync(path)).StatusCode));
+        await Wait.UntilAsync(
+            async () => (await AnswerAsync(http, "readable")).Contains("Restart it with the init.sql", StringComparison.Ordinal),
+            "the board says what to do"
+        );
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/health/ready")).StatusCode);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/")).StatusCode);
+
+        await administrator.RunAsync(c => later.Sum(sql => c.Execute(sql)), Soon);
+        await node.ReadyAsync();
+        using var patient = node.Client(token);
+        var created = await patient.PostAsJsonAsync("/api/v1/channels/general/topics", new { title = "After the steps", body = "b" });
+        Assert.Equal(HttpStatusCode.Created, created.StatusCode);
+        Assert.Contains("After the steps", await patient.GetStringAsync("/c/general"), StringComparison.Ordinal);
     }
 
     /// <summary>Open sessions keep settings like binlog_format.</summary>

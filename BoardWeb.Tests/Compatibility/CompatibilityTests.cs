@@ -109,10 +109,7 @@ public sealed class CompatibilityTests(MariaDbStage stage)
         await node.ReadyAsync();
         var board = release.Board;
         await AssertWholeAsync(release, node, board.Token, backup.Header.Objects);
-        // Otherwise a ring could not go back to the release that wrote the row.
         var stored = new NewBoard(server, node, board.Token);
-        foreach (var kind in await stored.SqlAsync(c => c.Query<string>("SELECT kind FROM restriction").AsList()))
-            Assert.True(RestrictionKind.StepOf(kind) <= backup.Header.SchemaStep, kind);
         List<string> recorded = [],
             answered = [];
         foreach (var (i, call) in board.Calls.Index().Where(c => c.Item.Until is not { } end || end > DateTimeOffset.UtcNow.AddHours(1)))

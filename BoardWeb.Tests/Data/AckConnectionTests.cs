@@ -30,12 +30,10 @@ public sealed class AckConnectionTests : IAsyncLifetime
         Directory.Delete(_folder, recursive: true);
     }
 
-    [Theory]
-    [InlineData(false, 1, 0)]
-    [InlineData(true, 0, 3)]
-    public async Task Questions_share_a_connection_unless_the_daemon_is_of_an_earlier_release(bool isEarlier, int connections, int requests)
+    [Fact]
+    public async Task Questions_share_a_connection()
     {
-        (_daemon.KeepsNoConnections, _daemon.LacksOtherZone) = (isEarlier, true);
+        _daemon.LacksOtherZone = true;
         for (var copies = 0; copies < 3; copies++)
         {
             var expected = (Satisfied: copies == 2, Copies: copies);
@@ -44,7 +42,7 @@ public sealed class AckConnectionTests : IAsyncLifetime
             Assert.Equal(expected, (answer.Satisfied, answer.Copies));
             Assert.True(answer.NoOtherZone);
         }
-        Assert.Equal((connections, requests), (_daemon.AckConnections.Count, _daemon.AckRequests));
+        Assert.Equal((1, 0), (_daemon.AckConnections.Count, _daemon.AckRequests));
         Assert.All(_daemon.Levels, asked => Assert.Equal("one, in another zone", asked.Level));
     }
 

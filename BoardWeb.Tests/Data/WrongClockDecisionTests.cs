@@ -139,24 +139,17 @@ public sealed class WrongClockDecisionTests
     }
 
     [Theory, Trait("Run", "all"), InlineData(Engine.MariaDB), InlineData(Engine.MySQL)]
-    public async Task During_an_upgrade_only_a_change_that_the_earlier_release_would_ignore_is_refused(Engine engine)
+    public async Task A_change_replaces_a_decision_that_is_hours_or_months_ahead(Engine engine)
     {
         await using var stage = await ClockStage.StartAsync(engine);
-        var board = await stage.AddAsync("n1", schemaStep: 18);
+        var board = await stage.AddAsync("n1");
         using var admin = board.Node.Client(stage.Token, retries: false);
         var (near, far) = (await LockedAsync(Hour), await LockedAsync(Month));
 
         Assert.False((bool)(await JsonAsync(UnlockAndReadAsync(near)))["locked"]!);
         await JsonAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{far}", new { pinned = true }));
         await JsonAsync(admin.PostAsJsonAsync($"/api/v1/topics/{far}/posts", new { body = "A reply" }), 201);
-        var refused = await JsonAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{far}", new { locked = false }), 503);
-        Assert.Contains("Upgrade all nodes", refused.ToJsonString(), StringComparison.Ordinal);
-        Assert.DoesNotContain(RestrictionKind.Clocks, await RestrictionsAsync());
-
-        board.Node.Daemon.SchemaStep = BoardSchema.Steps.Count;
-        await Wait.UntilAsync(() => Task.FromResult(board.Node.Service<WriteBatcher>().AllHave(19)), "the upgrade has ended");
         Assert.False((bool)(await JsonAsync(UnlockAndReadAsync(far)))["locked"]!);
-        Assert.Contains(RestrictionKind.Clocks, RestrictionKind.Loss(await RestrictionsAsync(), 18), StringComparison.Ordinal);
 
         async Task<Guid> LockedAsync(TimeSpan lead)
         {
@@ -175,8 +168,6 @@ public sealed class WrongClockDecisionTests
             await JsonAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { locked = false }));
             return await admin.GetAsync($"/api/v1/topics/{topic}");
         }
-
-        Task<List<string>> RestrictionsAsync() => stage.SqlAsync(c => c.Query<string>("SELECT kind FROM restriction").AsList());
     }
 
     [Theory, Trait("Run", "all"), InlineData(Engine.MariaDB), InlineData(Engine.MySQL)]
@@ -285,18 +276,17 @@ public sealed class WrongClockDecisionTests
         await StoreAsync(Month, "login_key", $"0x{sam:N}, 'stolen'");
         await StoreAsync(default, "login_key", $"0x{sam:N}, 'new'");
 
-        board = await stage.AddAsync("n1", schemaStep: 18);
-        using var guest = board.Node.Client();
+        board = await stage.AddAsync("n1");
         Assert.Equal((false, false, true), (await IsReadAsync(closed), await IsReadAsync(open), await IsReadAsync(later)));
         var account = await board.Node.Service<AccountReader>().FindAsync(sam, Cancel);
         Assert.Equal((Roles.Member, "new"), (account!.Role, account.PasswordHash));
         Assert.False(await stage.SqlAsync(c => c.ExecuteScalar<bool>("SELECT present FROM participant ORDER BY id DESC LIMIT 1")));
         Assert.Equal(2, await CountAsync($"decision WHERE reason = '{IgnoredRows.Reason}'"));
-        Assert.Equal(0, await CountAsync($"restriction WHERE kind = '{RestrictionKind.Clocks}'"));
 
         // A node with the earlier release decides, while this one cannot write.
-        board.Node.Daemon.Writable = false;
-        await Wait.UntilAsync(() => Task.FromResult(board.Node.Service<IWriteState>().Closed is not null), "writes are refused");
+        await stage.StopAsync(board);
+        await stage.SqlAsync(c => c.Execute($"DELETE FROM read_mark WHERE {IdNotes.IsUpgraded}"));
+        board = await stage.AddAsync("n1", schemaStep: 18);
         await DecideAsync(default, later, DecisionProperty.Hidden, DecisionProperty.Yes);
         using var program = board.Node.Client(stage.Token, retries: false);
         await Wait.UntilAsync(
@@ -305,10 +295,9 @@ public sealed class WrongClockDecisionTests
         );
         using var reader = board.Node.Client(retries: false);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await reader.GetAsync($"/t/{later}")).StatusCode);
-        board.Node.Daemon.Writable = true;
-        await Wait.UntilAsync(async () => (await guest.GetAsync($"/t/{later}")).StatusCode == HttpStatusCode.NotFound, "it is hidden");
 
         board.Node.Daemon.SchemaStep = BoardSchema.Steps.Count;
+        await Wait.UntilAsync(async () => (await reader.GetAsync($"/t/{later}")).StatusCode == HttpStatusCode.NotFound, "it is hidden");
         await Wait.UntilAsync(async () => await CountAsync($"read_mark WHERE {IdNotes.IsUpgraded}") > 0, "the upgrade has ended");
         using var owner = board.Node.Client(stage.Token);
         await JsonAsync(owner.PatchAsJsonAsync($"/api/v1/topics/{closed}", new { audience = "everybody", allowMoreReaders = true }));
@@ -333,7 +322,11 @@ public sealed class WrongClockDecisionTests
 
         Task<int> CountAsync(string rows) => stage.SqlAsync(c => c.ExecuteScalar<int>($"SELECT COUNT(*) FROM {rows}"));
 
-        async Task<bool> IsReadAsync(Guid topic) => (await guest.GetAsync($"/t/{topic}")).IsSuccessStatusCode;
+        async Task<bool> IsReadAsync(Guid topic)
+        {
+            using var http = board.Node.Client();
+            return (await http.GetAsync($"/t/{topic}")).IsSuccessStatusCode;
+        }
     }
 
     [Fact, Trait("Run", "all")]

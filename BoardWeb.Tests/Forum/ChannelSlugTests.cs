@@ -140,19 +140,6 @@ public sealed class ChannelSlugTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal(2, answers.Count(answer => answer.StatusCode == HttpStatusCode.Conflict));
     }
 
-    [Fact]
-    public async Task An_address_cannot_be_changed_while_a_node_would_not_know_it()
-    {
-        using var ada = await AdministratorAsync(ring);
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: ChannelKinds.SlugAndPictureStep - 1);
-        await node.ReadyAsync();
-        using var admin = node.Client(ring.Token, retries: false);
-        using var refused = await admin.PatchAsJsonAsync($"/api/v1/channels/{_old}", new { slug = _new });
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        (await admin.PatchAsJsonAsync($"/api/v1/channels/{_old}", new { slug = _old, emoji = "⚓" })).EnsureSuccessStatusCode();
-        Assert.Empty((await FindAsync(node, _old)).FormerSlugs);
-    }
-
     private static async Task<ChannelView> FindAsync(BoardNode node, string slug) =>
         (await node.Service<ChannelReader>().FindAsync(slug, Viewer.Staff, default))!;
 

@@ -68,8 +68,6 @@ public sealed class ChannelAccessTests(MariaDbStage ring)
         await ann.PostAsync(topic);
         await ring.AdminAsync($"PATCH channels/{slug}", "{'start':{'audience':'everybody'}}");
         await bob.OpenAsync(slug);
-        const string Recorded = $"SELECT COUNT(*) FROM restriction WHERE kind = '{NewRestriction.Writers}'";
-        Assert.True(await ring.SqlAsync(c => c.ExecuteScalar<int>(Recorded)) > 0);
     }
 
     [Fact]

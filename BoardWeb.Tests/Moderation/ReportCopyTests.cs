@@ -34,10 +34,6 @@ public sealed class ReportCopyTests(MariaDbStage ring)
         Assert.All(kept, text => Assert.Contains(text, list));
         Assert.DoesNotContain(word, await ada.Api.GetStringAsync("/api/v1/export"));
         Assert.DoesNotContain(word, await ada.Api.GetStringAsync("/api/v1/account/export"));
-        // It keeps the ring from going back, but not for good.
-        Assert.Contains(RestrictionKind.ReportCopies, await ring.SqlAsync(RestrictionKind.UsedOn));
-        var forGood = await ring.SqlAsync(c => c.Query<string>("SELECT DISTINCT kind FROM restriction").AsList());
-        Assert.DoesNotContain(RestrictionKind.ReportCopies, forGood);
 
         await ada.CallAsync($"POST reports/{report}/handled", new { });
         Assert.Empty(await stored.EraseAndFindAsync(word));

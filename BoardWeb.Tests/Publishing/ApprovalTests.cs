@@ -370,7 +370,7 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task The_query_for_visible_posts_finds_decisions_by_their_subject(string engine)
     {
-        var (posts, topics) = (new PostSql(Viewer.Guest, PostFacts.Removal), new TopicSql(Viewer.Guest, [], false));
+        var (posts, topics) = (new PostSql(Viewer.Guest, PostFacts.Removal), new TopicSql(Viewer.Guest, []));
         var plan = await StageOn
             .Of(engine, mariaDb, mysql)
             .SqlAsync(c =>

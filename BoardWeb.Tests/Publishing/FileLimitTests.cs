@@ -8,17 +8,7 @@ namespace Connect.BoardWeb.Tests.Publishing;
 /// <summary>The rules for the sizes and types of uploads.</summary>
 public sealed class FileLimitTests
 {
-    private static readonly FileLimits Usual = new(FileChoices.Default, FileRules.MaxDatabaseBytes, IsUpgraded: true);
-
-    [Fact]
-    public void During_an_upgrade_large_files_and_video_are_refused_with_that_reason()
-    {
-        var limits = Usual with { IsUpgraded = false };
-        Assert.Null(limits.WhyNot("a.pdf", FileKind.Pdf, FileRules.MaxBytes));
-        Assert.Null(limits.WhyNot("a.jpg", FileKind.Jpeg, FileRules.MaxPictureBytes));
-        Assert.Contains("4 MB until all nodes", limits.WhyNot("a.pdf", FileKind.Pdf, 5 << 20)!.Fault, StringComparison.Ordinal);
-        Assert.Contains("all nodes", limits.WhyNot("a.mp4", FileKind.Mp4, 100)!.Fault, StringComparison.Ordinal);
-    }
+    private static readonly FileLimits Usual = new(FileChoices.Default, FileRules.MaxDatabaseBytes);
 
     [Fact]
     public void A_listed_ending_makes_a_download_of_anything_that_has_no_location()

@@ -366,33 +366,6 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         Assert.Equal([_from], await A.FindAsync("First", _sides.Guest, _from));
     }
 
-    [Fact]
-    public async Task While_a_member_has_an_earlier_release_moves_and_restrictions_write_only_revisions_that_it_knows()
-    {
-        await A.CallAsync($"PUT posts/{_post}", new { body = $"edited {_word}" });
-        await A.CallAsync($"PATCH topics/{_from}", new { audience = "members" });
-        await SetStepAsync(ReadersMark.Step - 1);
-        try
-        {
-            await A.MoveAsync(_from, _to);
-            await A.CallAsync($"PATCH topics/{_from}", new { audience = "moderators" });
-        }
-        finally
-        {
-            await SetStepAsync(BoardSchema.Steps.Count);
-        }
-        await _sides.HealAsync();
-        Assert.Equal(["edit", "delete"], await KindsAsync(_post));
-        Assert.Equal(["move"], await KindsAsync(await A.IdAsync(_post)));
-        await AssertOnlyInAsync(_to, _sides.Guest);
-
-        Task SetStepAsync(int step)
-        {
-            A.Board.Node.Daemon.SchemaStep = step;
-            return Wait.UntilAsync(() => Task.FromResult(A.Board.Node.Service<IWriteState>().LastSchemaStep == step), "it has the step");
-        }
-    }
-
     [Theory, Trait("Run", "all")]
     [InlineData(true, false)]
     [InlineData(false, true)]

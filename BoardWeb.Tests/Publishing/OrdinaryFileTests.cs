@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Tests.Publishing;
 /// <summary>Everyday formats that the board neither shows nor plays.</summary>
 public sealed class OrdinaryFileTests(MariaDbStage stage)
 {
-    private static readonly FileLimits Usual = new(FileChoices.Default, FileRules.MaxDatabaseBytes, IsUpgraded: true);
+    private static readonly FileLimits Usual = new(FileChoices.Default, FileRules.MaxDatabaseBytes);
 
     [Theory]
     [InlineData("doc xls ppt docx", "\u00D0\u00CF\u0011\u00E0\u00A1\u00B1\u001A\u00E1\0\0")]

@@ -191,33 +191,6 @@ public sealed class PieceUploadTests(MariaDbStage stage)
         Assert.Equal(0, await own.SqlAsync(c => c.ExecuteScalar<int>("SELECT COUNT(*) FROM file_part")));
     }
 
-    [Fact, Trait("Run", "all")]
-    public async Task Files_that_earlier_releases_cannot_send_prevent_going_back_until_they_are_erased()
-    {
-        await using var own = new OwnStage(Node.Settings.Engine.MariaDB);
-        await own.InitializeAsync();
-        using var admin = own.A.Client(own.Token);
-        var small = await UploadAsync(Video(1000));
-        Assert.Empty(await own.SqlAsync(RestrictionKind.OfFilesOn));
-
-        const string Again = "INSERT INTO file_part SELECT @id, node, content_id, number, bytes FROM file_part";
-        await own.SqlAsync(c => c.Execute(Again, new { id = Guid.CreateVersion7().ToByteArray(bigEndian: true) }));
-        var large = await UploadAsync(Video(2 * FileRules.MaxBytes));
-        Assert.Equal([RestrictionKind.LargeFiles, RestrictionKind.DoubledParts], await own.SqlAsync(RestrictionKind.OfFilesOn));
-
-        foreach (var file in await own.A.Service<FileReader>().FindAsync([small, large], default))
-            await own.A.Service<WriteBatcher>().WriteAsync(new(next => PostErasure.OfFile(next, file.Id, file.AuthorId, "going back")));
-        Assert.Empty(await own.SqlAsync(RestrictionKind.OfFilesOn));
-
-        async Task<Guid> UploadAsync(byte[] video)
-        {
-            var step = (await BeginAsync(admin, "a.mp4", video.Length)).Body;
-            while (step["ticket"] is not null)
-                step = (await SendAsync(admin, step, video)).Body;
-            return (Guid)step["id"]!;
-        }
-    }
-
     /// <summary>An MP4 file whose location begins at this offset.</summary>
     internal static byte[] Video(int locationAt)
     {

@@ -209,9 +209,9 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         finally
         {
             (mariaDb.A.Daemon.SchemaStep, mariaDb.B.Daemon.SchemaStep) = (step, step);
-            // Other tests need what the later steps added.
+            // Other tests write.
             await Wait.UntilAsync(
-                () => Task.FromResult(new[] { mariaDb.A, mariaDb.B }.All(n => n.Service<IWriteState>().HidesPrivatePlaces)),
+                () => Task.FromResult(new[] { mariaDb.A, mariaDb.B }.All(n => n.Service<IWriteState>().Closed is null)),
                 "both boards know the schema again"
             );
         }

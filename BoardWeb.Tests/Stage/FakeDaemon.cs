@@ -51,9 +51,6 @@ public sealed partial class FakeDaemon : IAsyncDisposable
     /// <summary>The response to a question about copies.</summary>
     public Func<Task<(bool Satisfied, int Copies)>> Ack { get; set; } = () => Task.FromResult((true, 1));
 
-    /// <summary>It confirms copies only in answers to requests, as earlier releases do.</summary>
-    public bool KeepsNoConnections { get; set; }
-
     /// <summary>For each connection that was opened for questions about copies, a way to cut it.</summary>
     public ConcurrentQueue<Action> AckConnections { get; } = new();
 
@@ -224,8 +221,6 @@ public sealed partial class FakeDaemon : IAsyncDisposable
 
     private Task ServeAcksAsync(HttpContext http)
     {
-        if (KeepsNoConnections)
-            return Results.StatusCode(StatusCodes.Status405MethodNotAllowed).ExecuteAsync(http);
         AckConnections.Enqueue(http.Abort);
         return AckEndpoints.ServeAsync(http, call => Broken ? throw new FormatException() : AnswerAsync(call));
     }

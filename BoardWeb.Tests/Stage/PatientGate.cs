@@ -17,8 +17,6 @@ public sealed class PatientGate(DaemonProbe probe, Heartbeats heartbeats, FakeDa
 
     public string? WhyOnlyRead => _gate.WhyOnlyRead;
 
-    public int SchemaStep => probe.Closed is { } why && IsStall(why) ? _gate.LastSchemaStep : _gate.SchemaStep;
-
     public int LastSchemaStep => _gate.LastSchemaStep;
 
     public bool ReachesAll => _gate.ReachesAll;

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Api.Health;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Api;
@@ -85,12 +86,15 @@ public sealed class FailureTests(MariaDbStage ring)
         node.Daemon.Broken = true;
         await NotReadyAsync("has not answered");
         await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteState>().Closed is not null), "writes are refused");
-        // Otherwise a post that is being saved would lose the permissions of its files.
-        Assert.True(node.Service<IWriteState>().HidesPrivatePlaces);
+        // Otherwise a write that has begun would lose its rows of the latest step.
+        Assert.Equal(BoardSchema.Steps.Count, node.Service<IWriteState>().LastSchemaStep);
         // A restarted daemon has not heard of the others yet.
         (node.Daemon.Broken, node.Daemon.Writable, node.Daemon.SchemaStep) = (false, false, 1);
-        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteState>().SchemaStep == 1), "the board knows what its daemon says");
-        Assert.True(node.Service<IWriteState>().HidesPrivatePlaces);
+        await Wait.UntilAsync(
+            () => Task.FromResult(node.Service<DaemonProbe>() is { Fault: null, AllHaveFloor: false }),
+            "the board knows what its daemon says"
+        );
+        Assert.Equal(BoardSchema.Steps.Count, node.Service<IWriteState>().LastSchemaStep);
 
         Task NotReadyAsync(string reason) =>
             Wait.UntilAsync(

@@ -48,7 +48,7 @@ public sealed class AccountLanguages(BoardDatabase database, WriteBatcher writes
     public async Task<WriteResult> SaveAsync(Guid account, string tag)
     {
         var saved = await ReadAsync(account);
-        if (saved is null && writes.WhyNotWritable(CoreTables.LanguageChoice.Step) is not null)
+        if (saved is null && writes.Closed is not null)
             return WriteResult.Unchanged;
         if (saved == tag)
             return await writes.WriteAsync(Write.Nothing);
@@ -62,8 +62,7 @@ public sealed class AccountLanguages(BoardDatabase database, WriteBatcher writes
             await SaveAsync(account, chosen.Tag);
     }
 
-    private async Task<string?> ReadAsync(Guid account) =>
-        feed.Has(CoreTables.LanguageChoice) ? (await _rows.FindAsync(account, RowsOf, CancellationToken.None))?.Language : null;
+    private async Task<string?> ReadAsync(Guid account) => (await _rows.FindAsync(account, RowsOf, CancellationToken.None))?.Language;
 
     private static Dictionary<Guid, Row> RowsOf(DbConnection connection, List<Guid> accounts) =>
         LatestRows.Read<Row>(connection, Order, new { account = accounts }).ToDictionary(row => row.Account);

@@ -243,11 +243,11 @@ public sealed class AccountReader(
     /// <summary>A person signs in to this account, or did so.</summary>
     /// <inheritdoc cref="Delegation.IsOfPerson" path="/param"/>
     public Task<bool> IsOfPersonAsync(Guid account, Guid sessionsBefore, CancellationToken cancel) =>
-        database.ReadAsync(c => Delegation.IsOfPerson(feed, c, account, sessionsBefore), cancel);
+        database.ReadAsync(c => Delegation.IsOfPerson(c, account, sessionsBefore), cancel);
 
     /// <inheritdoc cref="Delegation.SignedInThrough"/>
     public Task<List<Guid>> SignedInThroughAsync(Guid giver, CancellationToken cancel) =>
-        database.ReadAsync(c => Delegation.SignedInThrough(feed, c, giver), cancel);
+        database.ReadAsync(c => Delegation.SignedInThrough(c, giver), cancel);
 
     /// <inheritdoc cref="Delegation.SourcesOf"/>
     public Task<List<AccessSource>> SourcesAsync(Guid account, Guid at, CancellationToken cancel, (Guid, Guid) codes = default) =>
@@ -297,7 +297,7 @@ public sealed class AccountReader(
         var byHash = secrets.ToLookup(secret => Convert.ToHexString(ApiTokens.HashOf(secret)));
         var rows = connection.Query<(byte[] Id, byte[] Hash, byte[] Account, bool Unlimited, bool IsUnconfirmed, string? Scopes)>(
             $"""
-            SELECT t.id, t.token_hash, t.account_id, t.unlimited, {UnconfirmedTokens.Is(feed.Has(CoreTables.Poll))},
+            SELECT t.id, t.token_hash, t.account_id, t.unlimited, {UnconfirmedTokens.Condition},
               ({RowOrder.Grants.OfLatest("g.scopes", "g", "g.token_id = t.id")}) AS scopes
             FROM api_token t FORCE INDEX (by_hash) WHERE t.token_hash IN @hashes AND {ValidId.Is("t.id")} AND NOT {WasRevokedEarlier}
             ORDER BY t.id
@@ -311,7 +311,7 @@ public sealed class AccountReader(
             .DistinctBy(token => token.Secret)
             .Where(token => token.Scopes is not "" && !(ApiTokens.IsScoped(token.Secret) && token.Scopes is null))
             .ToList();
-        var gifts = Delegation.Of(feed, connection, [.. tokens.Where(token => ApiTokens.IsGiven(token.Secret)).Select(token => token.Id)]);
+        var gifts = Delegation.Of(connection, [.. tokens.Where(token => ApiTokens.IsGiven(token.Secret)).Select(token => token.Id)]);
         var accounts = ById(connection, [.. tokens.Select(token => token.Account).Union(gifts.Values.Select(gift => gift.Giver))]);
         var owners = new Dictionary<string, TokenOwner>();
         foreach (var token in tokens)
@@ -368,7 +368,7 @@ public sealed class AccountReader(
     /// <summary>The start of the oldest session that can be valid.</summary>
     private long Oldest => (NodeClock.EarliestOf(time) - Sessions.MaxAge).ToUnixTimeMilliseconds();
 
-    private string Select => $"SELECT {Columns}, {(feed.Has(CoreTables.EndedSession) ? EndedSessions : "NULL")} AS ended FROM account a";
+    private static string Select => $"SELECT {Columns}, {EndedSessions} AS ended FROM account a";
 
     private List<AccountView> Views(DbConnection connection, IEnumerable<dynamic> found)
     {

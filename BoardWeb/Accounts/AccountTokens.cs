@@ -24,11 +24,11 @@ public sealed record GivenToken(Guid Id, string Label, Guid Account, string Name
 }
 
 /// <summary>Lists, confirms and revokes the tokens of an account. The latest row of a token is valid.</summary>
-public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, IEnumerable<IFurtherTokens> furtherTokens)
+public sealed class AccountTokens(BoardDatabase database, WriteBatcher writes, IEnumerable<IFurtherTokens> furtherTokens)
 {
-    private string Columns =>
+    private static string Columns =>
         $"""
-            SELECT t.id, t.label, t.unlimited, g.scopes, {UnconfirmedTokens.Is(feed.Has(CoreTables.Poll))} AS unconfirmed
+            SELECT t.id, t.label, t.unlimited, g.scopes, {UnconfirmedTokens.Condition} AS unconfirmed
             FROM api_token t LEFT JOIN api_token_grant g ON g.token_id = t.id AND {RowOrder.Grants.IsLatest("g")}
             WHERE t.account_id = @account AND {ValidId.Is("t.id")} AND (g.scopes IS NULL OR g.scopes <> '')
             """;
@@ -45,7 +45,7 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
 
     /// <inheritdoc cref="Delegation.Lasting"/>
     public Task<HashSet<Guid>> LastingAsync(Guid account, bool getsPassword, CancellationToken cancel) =>
-        database.ReadAsync(c => Delegation.Lasting(feed, c, account, getsPassword), cancel);
+        database.ReadAsync(c => Delegation.Lasting(c, account, getsPassword), cancel);
 
     /// <summary>The tokens that an account has created for other open accounts, and that are not revoked.</summary>
     public Task<List<GivenToken>> GivenByAsync(Guid giver, CancellationToken cancel) =>
@@ -57,7 +57,7 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
         database.ReadAsync(
             c =>
                 Delegation
-                    .Of(feed, c, [.. tokens])
+                    .Of(c, [.. tokens])
                     .Where(token => token.Value.IsDelegated && token.Value.Giver != account)
                     .ToDictionary(token => token.Key, token => token.Value.IsConfirmed),
             cancel
@@ -72,7 +72,7 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
         if (await FindAsync(account, token, cancel) is not { } found)
             return null;
         List<Func<Guid, NewRow>> further = [];
-        if (found.Scopes is null && !await database.ReadAsync(c => Delegation.IsOfPerson(feed, c, account, token), cancel))
+        if (found.Scopes is null && !await database.ReadAsync(c => Delegation.IsOfPerson(c, account, token), cancel))
             foreach (var kind in furtherTokens)
                 further.AddRange(await kind.RevocationsAsync(account, cancel));
         return await writes.WriteAsync(

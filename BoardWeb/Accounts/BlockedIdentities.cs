@@ -17,7 +17,6 @@ namespace Connect.BoardWeb.Accounts;
 /// leaves keyed digests. Their key is encrypted with the ring's keys for secrets, which outlast a rotation of the cluster key.</summary>
 public sealed class BlockedIdentities(
     BoardDatabase database,
-    ChangeFeed feed,
     AccountReader accounts,
     DecisionReader decisions,
     MergedAccounts merged,
@@ -70,11 +69,7 @@ public sealed class BlockedIdentities(
             return _ => [];
         var key = (await KeysAsync(cancel)).Find(IsCurrent) ?? _protector.Protect(RandomNumberGenerator.GetHexString(KeyLength));
         var digests = blocked.Select(each => (each.Holder, Digest: DigestOf(each.Text, _protector.Unprotect(key)))).ToList();
-        return next =>
-            [
-                .. digests.Select(each => new NewRow(next(), CoreTables.BlockedIdentity, [each.Holder, each.Digest, key])),
-                new NewRestriction(next(), RestrictionKind.SignUp),
-            ];
+        return next => [.. digests.Select(each => new NewRow(next(), CoreTables.BlockedIdentity, [each.Holder, each.Digest, key]))];
     }
 
     private static string OfName(string name) => $"name {AccountName.KeyOf(name)}";
@@ -135,10 +130,8 @@ public sealed class BlockedIdentities(
     }
 
     /// <summary>There are few: a new one is made only after a lock-out, or by two nodes that both had none.</summary>
-    private async Task<List<string>> KeysAsync(CancellationToken cancel) =>
-        feed.Has(CoreTables.BlockedIdentity)
-            ? await database.ReadAsync(c => c.Query<string>("SELECT DISTINCT sealed_key FROM blocked_identity").AsList(), cancel)
-            : [];
+    private Task<List<string>> KeysAsync(CancellationToken cancel) =>
+        database.ReadAsync(c => c.Query<string>("SELECT DISTINCT sealed_key FROM blocked_identity").AsList(), cancel);
 
     private async Task<List<Guid>> HoldersAsync(string text, CancellationToken cancel)
     {

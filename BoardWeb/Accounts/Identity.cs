@@ -32,7 +32,7 @@ public static class Identity
     /// <summary>The claim with the reason why this account cannot write.</summary>
     private const string ReadOnlyClaim = "reads-only";
 
-    /// <summary>The claim of people who are not members. Earlier releases read and write it too.</summary>
+    /// <summary>The claim of people who are not members. Stored cookies have it.</summary>
     private const string NoMember = "waits";
 
     /// <summary>The claim of people who are banned or refused.</summary>

@@ -96,7 +96,7 @@ public sealed class LastVisits(
 
     private async Task<bool> TrySaveAsync(HashSet<Guid> accounts)
     {
-        if (gate.Closed is not null || gate.SchemaStep < CoreTables.LastVisit.Step)
+        if (gate.Closed is not null)
             return false;
         try
         {

@@ -20,7 +20,7 @@ public sealed record NewBegunSession(Guid Id, Guid Account, DateTimeOffset Began
     );
 
 /// <summary>Lists the sessions of an account that have not been ended.</summary>
-public sealed class SessionList(BoardDatabase database, ChangeFeed feed, TimeProvider time)
+public sealed class SessionList(BoardDatabase database, TimeProvider time)
 {
     /// <summary>The maximum number of listed sessions.</summary>
     public const int MaxListed = 50;
@@ -43,10 +43,7 @@ public sealed class SessionList(BoardDatabase database, ChangeFeed feed, TimePro
               AND NOT EXISTS (SELECT 1 FROM ended_session e WHERE e.account_id = s.account_id AND e.began_at = s.began_at)
             ORDER BY s.began_at DESC LIMIT {MaxListed}
             """;
-        var rows = await database.ReadAsync(
-            c => feed.Has(CoreTables.BegunSession) ? c.Query<(long Began, string Agent)>(query, range).AsList() : [],
-            cancel
-        );
+        var rows = await database.ReadAsync(c => c.Query<(long Began, string Agent)>(query, range).AsList(), cancel);
         return [.. rows.Select(row => new SessionView(DateTimeOffset.FromUnixTimeMilliseconds(row.Began), BrowserOf(row.Agent)))];
     }
 
@@ -54,9 +51,7 @@ public sealed class SessionList(BoardDatabase database, ChangeFeed feed, TimePro
     public async Task<Guid?> RowOfAsync(Guid account, DateTimeOffset began, CancellationToken cancel)
     {
         var sql = $"SELECT MIN(id) FROM begun_session WHERE account_id = @me AND began_at = {began.ToUnixTimeMilliseconds()}";
-        return feed.Has(CoreTables.BegunSession)
-            ? Ids.OrNull((await database.ReadAsync(c => c.QueryOnce<byte[]?>(sql, account), cancel))[0])
-            : null;
+        return Ids.OrNull((await database.ReadAsync(c => c.QueryOnce<byte[]?>(sql, account), cancel))[0]);
     }
 
     private static string BrowserOf(string agent) =>

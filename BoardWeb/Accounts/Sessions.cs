@@ -68,7 +68,7 @@ public sealed class Sessions(
         await context.SignOutAsync(CookieAuthenticationDefaults.AuthenticationScheme);
         if (Identity.AccountOf(context.User) is not { } id || Identity.BeganAt(context.User) is not { } began)
             return true;
-        if (gate.SchemaStep < CoreTables.EndedSession.Step)
+        if (gate.Closed is not null)
             return false;
         try
         {
@@ -162,7 +162,7 @@ public sealed class Sessions(
     /// <summary>Adds a new session to the <see cref="SessionList"/>, and ends the one that it replaces in this browser.</summary>
     private async Task SaveAsync(HttpContext context, AccountView account, DateTimeOffset began)
     {
-        if (gate.Closed is not null || gate.SchemaStep < CoreTables.BegunSession.Step)
+        if (gate.Closed is not null)
             return;
         using var acting = Actors.OfProof(account.Id).Begin();
         var (user, agent) = (context.User, context.Request.Headers.UserAgent.ToString());

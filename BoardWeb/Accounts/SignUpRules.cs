@@ -15,7 +15,6 @@ public sealed class SignUpRules(
     ExpiringTokens protection,
     AccountCache accounts,
     NodeSettings node,
-    ChangeFeed feed,
     TimeProvider time
 )
 {
@@ -34,7 +33,7 @@ public sealed class SignUpRules(
     public bool NeedsAddress => settings.Current.Entry.ConfirmsAddress && node.Mail.IsSetUp;
 
     /// <summary>The owner's questions. Invited people get them too.</summary>
-    public IReadOnlyList<OwnQuestion> Questions => feed.Has(CoreTables.SignUpAnswer) ? settings.Current.Entry.OwnQuestions : [];
+    public IReadOnlyList<OwnQuestion> Questions => settings.Current.Entry.OwnQuestions;
 
     /// <summary>Creates the long code that earlier releases know. It is not stored, and any number of people can use it. It names the
     /// latest revocation, and a later one makes it invalid.</summary>

@@ -37,11 +37,8 @@ public sealed class TokenCreation(AccountReader accounts, WriteBatcher writes)
                 IsOfPerson = await accounts.IsOfPersonAsync(account, Guid.Empty, cancel),
             }
             : new Token(wanted, Identity.ActorOf(user, account), DecisionProperty.Token);
-        var restricts = !isOwner && await accounts.IsOfPersonAsync(account, Guid.AllBitsSet, cancel) ? NewRestriction.Tokens : null;
-        return token.Saved(
-            await writes.WriteAsync(new(next => [.. token.Rows(next, account), .. NewRestriction.Of(writes, next, restricts)])),
-            isDelegated: restricts is not null
-        );
+        var isDelegated = !isOwner && await accounts.IsOfPersonAsync(account, Guid.AllBitsSet, cancel);
+        return token.Saved(await writes.WriteAsync(new(next => [.. token.Rows(next, account)])), isDelegated);
     }
 
     /// <summary>A session of an account without a sign-in method began with a token, which its giver knows too.</summary>

@@ -51,8 +51,6 @@ public sealed class WrongPasswords(
     /// <summary>How long the next attempt must wait; null if it need not.</summary>
     public async Task<TimeSpan?> WaitOfAsync(Guid subject, CancellationToken cancel)
     {
-        if (gate.SchemaStep < CoreTables.WrongPassword.Step)
-            return null;
         var now = time.GetUtcNow();
         var (wrong, last) = await database.ReadAsync(
             c =>
@@ -85,7 +83,7 @@ public sealed class WrongPasswords(
     /// <summary>Counts a wrong password. If this fails, the user sees nothing of it.</summary>
     public async Task AddAsync(Guid subject)
     {
-        if (gate.Closed is not null || gate.SchemaStep < CoreTables.WrongPassword.Step)
+        if (gate.Closed is not null)
             return;
         try
         {

@@ -84,7 +84,6 @@ public static class ArchiveEndpoints
             .ProducesProblem(409)
             .ProducesProblem(413)
             .WithSummary($"Import up to {BoardImport.MaxItems} objects of an export (administrators)");
-        // It has an address of its own, because earlier releases would ignore a parameter, and import.
         api.MapPost("/import/check", Check)
             .WithMetadata(new RequestSizeLimitAttribute(BoardImport.MaxBytes))
             .Accepts<string>(JsonLines)

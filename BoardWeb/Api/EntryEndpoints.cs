@@ -46,14 +46,8 @@ internal static class EntryEndpoints
     }
 
     /// <summary>The decisions that lead from some settings to others.</summary>
-    /// <exception cref="NodeBusyException">The board should be closed, but not all nodes can enforce that yet.</exception>
-    public static IReadOnlyList<Change> ChangesOf(EntrySettings current, EntrySettings wanted, WriteBatcher writes)
-    {
-        var closes = wanted.MembersOnly && !current.MembersOnly;
-        if (closes && writes.WhyNotWritable(EntrySettings.Step) is { } why)
-            throw new NodeBusyException(why);
-        return [.. wanted.Values.Except(current.Values).Select(v => new Change(BoardSettings.Subject, v.Property, v.Value))];
-    }
+    public static IReadOnlyList<Change> ChangesOf(EntrySettings current, EntrySettings wanted) =>
+        [.. wanted.Values.Except(current.Values).Select(v => new Change(BoardSettings.Subject, v.Property, v.Value))];
 
     private static async Task<IResult> GetAsync(ClaimsPrincipal user, BoardSettingsReader settings, CancellationToken cancel)
     {
@@ -68,8 +62,7 @@ internal static class EntryEndpoints
         EntrySettingsBody body,
         ApiCall call,
         BoardSettingsReader settings,
-        DecisionWriter decisions,
-        WriteBatcher writes
+        DecisionWriter decisions
     )
     {
         if (!call.User.May(Right.ChangeSettings))
@@ -89,7 +82,7 @@ internal static class EntryEndpoints
             .Where(policy => policy != settings.Current.SignUp || (isChoice && policy == SignUpPolicy.Everybody))
             .Select(policy => new Change(BoardSettings.Subject, DecisionProperty.BoardSignUp, policy.ToString()));
         using var consent = ActorScope.AllowMoreReaders(body.AllowMoreReaders == true);
-        var answer = call.Decided(await decisions.SaveAsync(call.User, null, [.. ChangesOf(current, wanted, writes), .. ofSignUp]));
+        var answer = call.Decided(await decisions.SaveAsync(call.User, null, [.. ChangesOf(current, wanted), .. ofSignUp]));
         await settings.ReadAsync(call.Cancel);
         return answer;
     }

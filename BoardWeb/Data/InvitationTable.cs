@@ -27,7 +27,7 @@ public sealed record StoredInvitation(
 );
 
 /// <summary>Reads invitations and their uses. The code is only in the table, so the log and exports show the decisions safely.</summary>
-public sealed class InvitationTable(BoardDatabase database, ChangeFeed feed)
+public sealed class InvitationTable(BoardDatabase database)
 {
     /// <summary>Decision on an invitation: <see cref="DecisionProperty.Yes"/> when it is created; empty if it was revoked.</summary>
     public const string Valid = EntryKinds.Invitation;
@@ -99,8 +99,6 @@ public sealed class InvitationTable(BoardDatabase database, ChangeFeed feed)
         );
     }
 
-    private async Task<List<StoredInvitation>> ReadAsync(string which, object values, CancellationToken cancel) =>
-        feed.Has(CoreTables.Invitation)
-            ? await database.ReadAsync(c => c.Query($"{Select} AND {which}", values).Cast<object>().Select(View).ToList(), cancel)
-            : [];
+    private Task<List<StoredInvitation>> ReadAsync(string which, object values, CancellationToken cancel) =>
+        database.ReadAsync(c => c.Query($"{Select} AND {which}", values).Cast<object>().Select(View).ToList(), cancel);
 }

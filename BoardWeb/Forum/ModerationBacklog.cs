@@ -199,12 +199,12 @@ public sealed class ModerationBacklog(
         List<Guid> found = [];
         if (reports.All.IsEmpty || viewer.Channels.IsEmpty)
             return found;
-        var ofCopy = feed.Has(CoreTables.ReportCopy) ? "(SELECT c.topic_id FROM report_copy c WHERE c.report_id = r.id LIMIT 1)" : "NULL";
+        const string OfCopy = "(SELECT c.topic_id FROM report_copy c WHERE c.report_id = r.id LIMIT 1)";
         List<Guid> own = [viewer.Account!.Value, .. merged.PartsOf(viewer.Account.Value)];
         var accounts = string.Join(',', own.Select(id => $"0x{id:N}"));
         var sql = $"""
-            SELECT r.id, COALESCE({ofCopy}, p.topic_id) AS topic, r.post_id, {EditedWords.MayBeIn(accounts)},
-              {EditedWords.AreInParts(feed.Followed.Where(feed.Has), accounts)}
+            SELECT r.id, COALESCE({OfCopy}, p.topic_id) AS topic, r.post_id, {EditedWords.MayBeIn(accounts)},
+              {EditedWords.AreInParts(feed.FollowedHere, accounts)}
             FROM report r JOIN post p ON p.id = r.post_id
             WHERE {reports.MayInclude("r.id")} AND {OpenReports.Condition} AND {TopicSql.Handles(viewer.Channels, "p.topic_id", "r.id")}
             """;
@@ -236,7 +236,7 @@ public sealed class ModerationBacklog(
         {
             var rows = await database.ReadAsync(c => c.QueryOnce<(int Kind, byte[] Subject)>(sql));
             var found = rows.ToLookup(row => row.Kind, row => Ids.Of(row.Subject));
-            var topics = new TopicSql(Viewer.Staff, [], feed.Has(CoreTables.Participant));
+            var topics = new TopicSql(Viewer.Staff, []);
             return new(
                 new(With(before?.Held, found[0]), With(before?.Reports, found[1]), With(before?.Applicants, found[2]), topics),
                 epoch

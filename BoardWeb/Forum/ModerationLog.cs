@@ -23,7 +23,7 @@ public sealed record LoggedDecision(Decision Decision, string About, string? Add
 }
 
 /// <summary>Lists the decisions for a moderator, without those about conversations that are closed to this moderator.</summary>
-public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, ReadAccess access, ActReader acts)
+public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, ReadAccess access)
 {
     public const int PageSize = 50;
 
@@ -49,7 +49,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
     /// <summary>Another node has held the same grant back within about a minute.</summary>
     private string IsRepeatedHold =>
         $"""
-            x.reason = '{Act.HoldingReason}' AND {acts.IsOfBoard("x")} AND EXISTS (SELECT 1 FROM decision o
+            x.reason = '{Act.HoldingReason}' AND {ActReader.IsOfBoard("x")} AND EXISTS (SELECT 1 FROM decision o
               WHERE o.subject_id = x.subject_id AND o.property = x.property AND o.id < x.id AND o.id > LEFT(x.id, 4)
                 AND o.node <> x.node AND o.value = x.value AND o.reason = x.reason)
             """;
@@ -68,7 +68,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
     /// than so many.</summary>
     public async Task<List<LoggedDecision>?> OfAsync(Viewer viewer, Guid author, Guid first, Guid last, int most, CancellationToken cancel)
     {
-        var (all, which) = (new List<LoggedDecision>(), $"x.id BETWEEN 0x{first:N} AND 0x{last:N} AND {acts.IsBy("x", author)}");
+        var (all, which) = (new List<LoggedDecision>(), $"x.id BETWEEN 0x{first:N} AND 0x{last:N} AND {ActReader.IsBy("x", author)}");
         Guid? before = null;
         do
         {
@@ -92,7 +92,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
             SELECT e.id, {ErasedContent.ValueOf(CoreTables.Decision, "value", "e.id", feed.Has)} AS value,
               {ErasedContent.ValueOf(CoreTables.Topic, "title", "t.id")} AS topic,
               {ErasedContent.ValueOf(CoreTables.File, "name", "f.id")} AS file,
-              {NameQueries.Shown("maker")} AS maker, {acts.IsOfBoard("e")} AS of_board,
+              {NameQueries.Shown("maker")} AS maker, {ActReader.IsOfBoard("e")} AS of_board,
               {NameQueries.Shown("s")} AS account, ch.slug, ch.title AS channel,
               {Folding.Decision("e.subject_id", DecisionProperty.Title)} AS title,
               {Folding.Decision("e.subject_id", GroupProperty.Name)} AS group_name, COALESCE(p.id, r.post_id) AS post
@@ -104,7 +104,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
             ) e
               LEFT JOIN topic t ON t.id = e.subject_id
               LEFT JOIN account s ON s.id = e.subject_id
-              LEFT JOIN account maker ON maker.id = {acts.MakerOf("e")}
+              LEFT JOIN account maker ON maker.id = {ActReader.MakerOf("e")}
               LEFT JOIN channel ch ON ch.id = e.subject_id
               LEFT JOIN post p ON p.id = e.subject_id
               LEFT JOIN report r ON r.id = e.subject_id
@@ -157,7 +157,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
 
     /// <summary>If the decision <c>x</c> is about a post, a report or a file, the reader can open one of its places. It is also private
     /// that the owner deletes or restores a file from a conversation, or one that is not sent yet.</summary>
-    private string IsOpen(TopicSql topics)
+    private static string IsOpen(TopicSql topics)
     {
         const string Post = "COALESCE((SELECT r.post_id FROM report r WHERE r.id = x.subject_id), x.subject_id)";
         var ofFile = $"""
@@ -170,10 +170,9 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
             SELECT FALSE FROM file o JOIN file_use u ON u.file_id = o.id WHERE o.id = x.subject_id AND o.author_id = x.author_id
               AND x.property = '{DecisionProperty.Hidden}' AND x.author_id <> @me LIMIT 1
             """;
-        var ofFiles = feed.Has(CoreTables.FileUse) ? $"({ofFile}), ({ofUnsent})" : "NULL";
-        var wasModerated = feed.Has(CoreTables.Participant) ? ReportedConversations.WasModerated("x", "p") : "FALSE";
+        var wasModerated = ReportedConversations.WasModerated("x", "p");
         var ofPost = $"SELECT {MayRead("p.topic_id")} OR {wasModerated} FROM post p WHERE p.id = {Post}";
-        return $"COALESCE(({ofPost}), {ofFiles}, TRUE)";
+        return $"COALESCE(({ofPost}), ({ofFile}), ({ofUnsent}), TRUE)";
 
         // Moderators read all channels, and a place can be a gallery.
         string MayRead(string place) => $"IF({Conversations.Is(place)}, {topics.Is(Visibility.Shown, place)}, TRUE)";

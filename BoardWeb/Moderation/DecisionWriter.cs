@@ -19,11 +19,6 @@ namespace Connect.BoardWeb.Moderation;
 /// <param name="Tells">The author of the subject, a topic, who is notified; null if nobody is.</param>
 public sealed record Change(Guid Subject, string Property, string Value, Guid? Tells = null)
 {
-    /// <summary>A kind of <see cref="NewRestriction"/> besides the one that the property declares; null for none.</summary>
-    public string? Restricts { get; init; }
-
-    internal string?[] Restrictions => [DecisionKinds.Of(Property)?.RestrictionOf(Value), Restricts];
-
     /// <summary>Further people who are notified of this change of a topic.</summary>
     public IReadOnlyList<Guid> AlsoTells { get; init; } = [];
 
@@ -111,11 +106,6 @@ public sealed class DecisionWriter(
     )
     {
         var author = Identity.AccountOf(by)!.Value;
-        if (!writes.HidesPrivatePlaces && changes.Any(c => c is { Property: var p, Value.Length: > 0 } && IsAudience(p)))
-            throw new NodeBusyException(T["PrivateNotYet"]);
-        var step = changes.Max(c => DecisionKinds.Of(c.Property)?.StepOf(c.Value)) ?? 0;
-        if (step > 0 && writes.WhyNotWritable(step) is { } why)
-            throw new NodeBusyException(why);
         // These reasons mark a channel that no list shows. Typed, they are only texts.
         if (reason?.TrimEnd() is DecisionProperty.ReplacedByImport or DemoRows.Removed)
             reason = $"{reason.TrimEnd()}.";
@@ -132,7 +122,6 @@ public sealed class DecisionWriter(
                     .. changes.SelectMany(c => Rows(next, c, author, reason ?? "", told[c], limits[c])),
                     .. with?.Invoke(next) ?? [],
                     .. ended.Select(report => ReportCopies.End(next(), report)),
-                    .. changes.SelectMany(c => c.Restrictions).Distinct().SelectMany(kind => NewRestriction.Of(writes, next, kind)),
                 ]
             )
             {
@@ -169,8 +158,7 @@ public sealed class DecisionWriter(
         return all;
     }
 
-    /// <summary>What goes with bans and demotions. Earlier releases end the sessions of programs only by a sign-out, and it keeps them
-    /// ended after the ban.</summary>
+    /// <summary>What goes with bans and demotions. The sign-out keeps the sessions of programs ended after the ban.</summary>
     private async Task<List<Change>> EndsOfAccessAsync(IReadOnlyList<Change> changes)
     {
         var ends = new List<Change>();
@@ -185,9 +173,6 @@ public sealed class DecisionWriter(
         }
         return ends;
     }
-
-    private static bool IsAudience(string property) =>
-        property is DecisionProperty.ChannelAudience or DecisionProperty.TopicAudience || NamedPeople.IsProperty(property);
 
     private static IEnumerable<NewRow> Rows(
         Func<Guid> next,

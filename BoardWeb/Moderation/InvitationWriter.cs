@@ -33,7 +33,7 @@ public sealed class InvitationWriter(
 
     /// <summary>Asks first if the link adds people to a group.</summary>
     /// <returns>The first id of the result is the invitation. The code is null after a refusal.</returns>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<(Outcome Outcome, string? Code)> CreateAsync(ClaimsPrincipal user, InvitationRequest wanted, CancellationToken cancel)
     {
         if (await WhyNotAsync(user, wanted, cancel) is { } refusal)

@@ -18,7 +18,7 @@ public sealed record ReportedPost(string Author, string Title, string Body, stri
 
 /// <summary>The copies that open reports hold for moderators. Exports and webhooks have only the report. Copies end like other texts:
 /// by a decision to erase, which each daemon applies.</summary>
-public sealed class ReportCopies(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, TimeProvider time)
+public sealed class ReportCopies(BoardDatabase database, WriteBatcher writes, TimeProvider time)
 {
     /// <summary>The longest life of a copy. 90 days.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
@@ -34,16 +34,14 @@ public sealed class ReportCopies(BoardDatabase database, ChangeFeed feed, WriteB
     /// <summary>The copy <c>x</c> has no decision that erases it.</summary>
     private static readonly string IsKept = $"NOT {Folding.Ever("x.report_id", Erasure.Property)}";
 
-    /// <summary>The rows for a new report. None during an upgrade, because not all daemons could erase them.</summary>
-    public IEnumerable<NewRow> Rows(Func<Guid> next, Guid report, Guid post, Guid topic, ReportedPost copy) =>
-        writes.AllHave(Copies.Step)
-            ? [new NewRow(next(), Copies, [report, post, topic, copy.Author, copy.Title, copy.Body, copy.Details, copy.Reason])]
-            : [];
+    /// <summary>The copy for a new report.</summary>
+    public static NewRow Row(Guid id, Guid report, Guid post, Guid topic, ReportedPost copy) =>
+        new(id, Copies, [report, post, topic, copy.Author, copy.Title, copy.Body, copy.Details, copy.Reason]);
 
     /// <summary>The copies of those reports that have one. The caller must have checked that the reader gets the reports.</summary>
     public async Task<Dictionary<Guid, ReportedPost>> OfAsync(IReadOnlyCollection<Guid> reports, CancellationToken cancel)
     {
-        if (reports.Count == 0 || !feed.Has(Copies))
+        if (reports.Count == 0)
             return [];
         var sql = $"""
             SELECT x.report_id, x.name, x.title, x.body, {ErasedContent.Value(Copies, "details")}, x.reason FROM report_copy x
@@ -60,7 +58,7 @@ public sealed class ReportCopies(BoardDatabase database, ChangeFeed feed, WriteB
 
     /// <summary>Those of these reports whose copies need an <see cref="End"/>.</summary>
     public async Task<List<Guid>> KeptAmongAsync(IReadOnlyCollection<Guid> reports) =>
-        reports.Count == 0 || !writes.AllHave(Copies.Step)
+        reports.Count == 0
             ? []
             : await database.ReadAsync(c => Kept(c, "x.report_id IN @reports", new { reports = reports.Select(Ids.Bytes) }));
 
@@ -71,8 +69,6 @@ public sealed class ReportCopies(BoardDatabase database, ChangeFeed feed, WriteB
     /// without an <see cref="End"/>, for example with all posts of their author.</summary>
     public async Task EndLeftAsync(CancellationToken cancel)
     {
-        if (!feed.Has(Copies) || !writes.AllHave(Copies.Step))
-            return;
         var hasLeft = $"EXISTS (SELECT 1 FROM report r WHERE r.id = x.report_id AND NOT ({OpenReports.Condition}))";
         var which = $"(x.report_id < @oldest OR {hasLeft})";
         var values = new { oldest = Ids.Bytes(Uuid7.LowestAt(time.GetUtcNow() - Lifetime + (2 * SweepPause))) };

@@ -127,7 +127,7 @@ public sealed class Reports(
             new(next =>
             {
                 var report = new NewReport(next(), post.Id, author, reason!);
-                List<NewRow> rows = [report, .. copies.Rows(next, report.Id, post.Id, post.Topic, copy)];
+                List<NewRow> rows = [report, ReportCopies.Row(next(), report.Id, post.Id, post.Topic, copy)];
                 if (isPrivate)
                     rows.Add(new NewParticipant(next(), post.Topic, Conversations.Moderators, true, author));
                 return rows;

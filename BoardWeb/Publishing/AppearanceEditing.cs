@@ -61,8 +61,6 @@ public sealed class AppearanceEditing(
             return Refusal.Invalid("body", fault);
         if (UserText.IsInvisible(body))
             return await SaveAsync(by, [Set(NewcomerKinds.Greeting, "")], cancel);
-        if (writes.WhyNotWritable(NewcomerKinds.Step) is { } why)
-            throw new NodeBusyException(why);
         var current = (await CurrentAsync(cancel)).Greeting;
         return await SaveTextAsync(by, body, current, id => [Set(NewcomerKinds.Greeting, DecisionProperty.IdText(id))], cancel);
     }

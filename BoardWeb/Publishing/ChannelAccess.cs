@@ -27,7 +27,7 @@ public sealed record AccessChoice(RightChoice? Read = null, RightChoice? Start =
 }
 
 /// <summary>Checks an <see cref="AccessChoice"/> and turns it into <see cref="ChannelRules"/>, for new and existing channels.</summary>
-public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, GroupDirectory groups, WriteBatcher writes)
+public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, GroupDirectory groups)
 {
     /// <param name="channel">Null for a new one.</param>
     /// <returns>The rules, which are valid only if no field has an error.</returns>
@@ -90,13 +90,6 @@ public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, 
             ? null
             : MoreReaders.Of(channel.Readers, after, T["Groups.MoreReaders", open.Name, channel.FullTitle]);
     }
-
-    /// <summary>Why these rules cannot be saved yet; null if they can. Earlier releases let all readers write.</summary>
-    public string? WhyNotYet(ChannelRules rules) =>
-        rules is { Parent: null, Start.Audience: Audience.Everybody, Reply.Audience: Audience.Everybody }
-        || writes.AllHave(CoreTables.GroupMember.Step)
-            ? null
-            : T["NeedsUpgrade"];
 
     private static (List<Guid>? Groups, string? Fault) GroupsOf(GroupTable table, IReadOnlyList<string?>? names, Viewer viewer)
     {

@@ -61,18 +61,9 @@ public sealed class ChannelCreation(
         ];
         if (Refusal.OfFields(fields) is { } refusal)
             return refusal;
-        if (rules.Read.Audience != Audience.Everybody && !writes.HidesPrivatePlaces)
-            return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
-        if (access.WhyNotYet(rules) is { } notYet)
-            return new Refusal(StatusCodes.Status503ServiceUnavailable, notYet);
         var (author, decisions) = (Identity.AccountOf(user)!.Value, rules.ChangesFrom(ChannelRules.Open).ToList());
-        var restriction = decisions.Select(d => DecisionKinds.Of(d.Property)?.RestrictionOf(d.Value)).FirstOrDefault(r => r is not null);
         if (extra is not null)
-        {
-            if (writes.WhyNotWritable(extra.Step) is { } why)
-                return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
             decisions.Add((DecisionProperty.Kind, extra.Name));
-        }
         if (zone.Length > 0)
             decisions.Add((DecisionProperty.TimeZone, zone));
         if (description is { Length: > 0 })
@@ -90,12 +81,7 @@ public sealed class ChannelCreation(
         List<NewRow> Rows(Func<Guid> next)
         {
             var channel = new NewChannel(next(), author, slug!, title!);
-            return
-            [
-                channel,
-                .. decisions.Select(d => new NewDecision(next(), channel.Id, d.Property, d.Value, author, "")),
-                .. NewRestriction.Of(writes, next, restriction),
-            ];
+            return [channel, .. decisions.Select(d => new NewDecision(next(), channel.Id, d.Property, d.Value, author, ""))];
         }
     }
 }

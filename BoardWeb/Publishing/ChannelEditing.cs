@@ -93,8 +93,6 @@ public sealed class ChannelEditing(
         CancellationToken cancel
     )
     {
-        if (access.WhyNotYet(rules) is { } why && access.WhyNotYet(channel.Rules) is null)
-            return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
         // Parent and audience are one value, so this change and one of the audience on the other side would undo each other.
         if (rules.Parent != channel.Rules.Parent && !gate.ReachesAll)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["Subchannels.NeedsAllNodes"]);
@@ -103,7 +101,7 @@ public sealed class ChannelEditing(
             return open;
         if (question is not null && !allowMoreReaders)
             return question;
-        var (widens, closes) = (after.Exceeds(channel.Readers), after.Audience > Audience.Members && channel.Readers.Exceeds(after));
+        var closes = after.Audience > Audience.Members && channel.Readers.Exceeds(after);
         var place = wanted.Place?.ToString(CultureInfo.InvariantCulture);
         List<Change> changes =
         [
@@ -119,7 +117,6 @@ public sealed class ChannelEditing(
                 .ChangesFrom(channel.Rules)
                 .Select(c => new Change(channel.Id, c.Property, c.Value)
                 {
-                    Restricts = widens ? NewRestriction.Versions : null,
                     Closes = closes && c.Property == DecisionProperty.ChannelAudience,
                 }),
         ];

@@ -87,7 +87,7 @@ public sealed class GrantConfirmation(
         if (!user.May(Right.ConfirmGrants))
             return Refusal.Forbidden(T["Held.NotAllowed"]);
         var (actor, state) = (Actors.Of(user), confirms ? NewHold.Confirmed : NewHold.Discarded);
-        if (!acts.Exist || await acts.FindAsync(ids.Take(HeldGrants.AtOnce), cancel) is not [_, ..] grants)
+        if (await acts.FindAsync(ids.Take(HeldGrants.AtOnce), cancel) is not [_, ..] grants)
             return Refusal.NotFound(T["Held.NotFound"]);
         await review.RunAsync(cancel);
         if (!await StillMayAsync(user, actor, cancel))

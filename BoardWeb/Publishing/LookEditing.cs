@@ -61,8 +61,7 @@ public sealed class LookEditing(
     VisibleFiles files,
     BoardTextFiles textFiles,
     DecisionReader decisions,
-    DecisionWriter writer,
-    WriteBatcher writes
+    DecisionWriter writer
 )
 {
     /// <summary>What is saved, with all changes that have arrived on this node.</summary>
@@ -117,8 +116,6 @@ public sealed class LookEditing(
         ];
         if (UserText.IsInvisible(draft.Text))
             return await appearance.SaveAsync(by, [.. wanted, Set(LookKinds.SideText, "")], cancel);
-        if (writes.WhyNotWritable(LookKinds.Step) is { } why)
-            throw new NodeBusyException(why);
         var changes = await appearance.NewAmongAsync(wanted, cancel);
         return await appearance.SaveTextAsync(by, draft.Text, board.Look.Front.Text, WithText, cancel);
 

@@ -106,7 +106,6 @@ public sealed class Participants(
                             new NewMention(next(), topic.Id, topic.Id, topic.Id, p.Person, by, Invitation.Name, ""),
                         }
                     ),
-                    .. NewRestriction.Of(writes, next, NewRestriction.Versions),
                 ]
             )
         );
@@ -139,14 +138,7 @@ public sealed class Participants(
         var present = (await history.CurrentAsync(topic, cancel)).Count(p => p.IsPresent);
         if (present >= Addressees.LimitOf(present))
             return Refusal.Conflict(T["TooManyPeople", Addressees.LimitOf(present)]);
-        return await writes.WriteAsync(
-            new(next =>
-                [
-                    new NewParticipant(next(), topic, own.Person, true, own.Person),
-                    .. NewRestriction.Of(writes, next, NewRestriction.Versions),
-                ]
-            )
-        );
+        return await writes.WriteAsync(new(next => [new NewParticipant(next(), topic, own.Person, true, own.Person)]));
     }
 
     /// <summary>The rows that add somebody. The notification about the conversation comes first, so that a mention in it is not a second

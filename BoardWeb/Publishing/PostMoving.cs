@@ -107,8 +107,6 @@ public sealed class PostMoving(
         if (refusal is not null && !(refusal.IsQuestion && to.AllowMoreReaders))
             return new(from.Id, 0, WriteResult.Unchanged, refusal);
         var after = (channel?.Readers ?? default).Narrowed(target?.Audience ?? kept);
-        if (kept != Audience.Everybody && !writes.HidesPrivatePlaces)
-            return Refused(StatusCodes.Status503ServiceUnavailable, (MoreReaders.Field, T["PrivateNotYet"]));
         var moved = await FindAsync(from, chosen, user, cancel);
         if (moved.Count == 0)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNothing"]));
@@ -139,7 +137,7 @@ public sealed class PostMoving(
             TakesAllReports = viewer.May(Right.ReadWholeQueue),
             TakesOnlyReturningReports = hasPrivateQueue,
             NewTopic = (channel?.Id ?? Guid.Empty, to.Title ?? "", kept),
-            Readers = writes.AllHave(ReadersMark.Step) ? new ReadersMark(after.Audience, AddsReaders: after.Exceeds(before)) : null,
+            Readers = new(after.Audience, AddsReaders: after.Exceeds(before)),
         };
         using var consent = ActorScope.AllowMoreReaders(to.AllowMoreReaders);
         var result = await writer.WriteAsync(move, [.. moved.OrderBy(post => post != opening)], counts, cancel);

@@ -108,16 +108,12 @@ public sealed class Posting(
             return new Refusal(StatusCodes.Status403Forbidden, closed);
         // Also if the channel has no more readers now, because it can be opened later.
         var readers = Audiences.Named(audience) ?? Audience.Everybody;
-        if (readers != Audience.Everybody && !writes.HidesPrivatePlaces)
-            return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
         var additions = new List<TopicAddition>();
         foreach (var (field, value) in Filled(fields))
         {
             var addition = await field.PlanAsync(value, target, user, cancel);
             if (addition.Fault is { } fault)
                 return new Refusal(StatusCodes.Status422UnprocessableEntity, [(field.Name, fault)]);
-            if (writes.WhyNotWritable(addition.Step) is { } why)
-                return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
             additions.Add(addition);
         }
         body = await files.WithoutNewReadersAsync(body!, user, cancel);
@@ -169,8 +165,6 @@ public sealed class Posting(
             return refusal;
         if (Identity.MayBeDelegated(user))
             return Refusal.Forbidden(TokenLimits.Reason(user));
-        if (!writes.HidesPrivatePlaces)
-            return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
         var reviewed = await review.ReviewPostAsync(user, title, body!, cancel);
         if ((reviewed.Refusal ?? await WhyNotPrivateAsync(user, people, reviewed, cancel)) is { } refused)
             return refused;
@@ -377,7 +371,7 @@ public sealed class Posting(
                         new NewPost(post, topic, author, null, body, null),
                         new NewReadMark(next(), author, topic, post),
                         .. Held(next, topic, author, heldFor),
-                        .. Files(next, body, topic, author),
+                        .. NewFileUse.In(body, topic, author, next),
                         .. more(next, topic, post),
                         .. to.Rows(next, post, post, topic),
                     ];
@@ -408,12 +402,7 @@ public sealed class Posting(
         var to = heldFor is null or ForStaff
             ? await recipientFinder.OfPostAsync(topic, author, body, inReplyTo, cancel)
             : Recipients.None(author);
-        var after = await posts.FloorOfReplyAsync(
-            topic,
-            inReplyTo,
-            !writes.AllHave(RestrictionKind.StepOf(RestrictionKind.Clocks)),
-            cancel
-        );
+        var after = await posts.FloorOfReplyAsync(topic, inReplyTo, cancel);
         var result = await writes.WriteAsync(
             new(
                 next =>
@@ -424,7 +413,7 @@ public sealed class Posting(
                         new NewPost(post, topic, author, inReplyTo, body, requestKey),
                         .. marksRead ? [new NewReadMark(next(), author, topic, post)] : Array.Empty<NewRow>(),
                         .. Held(next, post, author, heldFor),
-                        .. Files(next, body, topic, author),
+                        .. NewFileUse.In(body, topic, author, next),
                         .. to.Rows(next, post, post, topic),
                     ];
                 },
@@ -516,7 +505,6 @@ public sealed class Posting(
         var isTick = TaskLines.AreAllThatDiffers(post.Body, body);
         var to = isTick ? null : await recipientFinder.OfEditAsync(author, body, cancel);
         var further = isTick ? await coauthors.PlanTickAsync(post, cancel) : await coauthors.PlanEditAsync(post, cancel);
-        var moderatesOwn = author == post.AuthorId && mark is CoauthorMark.TakesOut;
         return next =>
         {
             Func<Guid> marked = mark is { } value ? () => IdMarks.With(next(), value) : next;
@@ -527,10 +515,8 @@ public sealed class Posting(
                 new NewPostRevision(edit, post.Id, author, RevisionKind.Edit, reason, body),
                 .. further(edit),
                 .. logged.Where(row => !isTick || row is not NewMention),
-                .. Files(next, body, post.Topic, author),
+                .. NewFileUse.In(body, post.Topic, author, next),
                 .. to?.Rows(next, edit, post.Id, post.Topic) ?? SameMentions(next, edit, post, author),
-                .. NewRestriction.Of(writes, next, author == post.AuthorId ? null : NewRestriction.Versions),
-                .. NewRestriction.Of(writes, next, moderatesOwn ? NewRestriction.OwnEdits : null),
             ];
         };
     }
@@ -574,17 +560,11 @@ public sealed class Posting(
             : Refusal.OfBody(word is not null ? T["WordRefused", word] : T["NewMemberNotPrivate"]);
     }
 
-    /// <summary>Only readers of the topic can download the files that its author uses in it.</summary>
-    private IEnumerable<NewRow> Files(Func<Guid> next, string body, Guid topic, Guid author) =>
-        writes.HidesPrivatePlaces ? NewFileUse.In(body, topic, author, next) : [];
-
     /// <param name="subject">The post, or the new topic: it is held as a whole.</param>
     private static IEnumerable<NewRow> Held(Func<Guid> next, Guid subject, Guid author, string? heldFor)
     {
         if (heldFor is not null)
             yield return new NewDecision(next(), subject, DecisionProperty.Review, heldFor, author, "");
-        if (heldFor == ForStaff)
-            yield return new NewRestriction(next(), NewRestriction.StaffNotes);
     }
 
     private sealed record WantedEdit(Func<PostView, Task<string?>> TextOf, string? Reason, Guid? Version);

@@ -96,10 +96,9 @@ public sealed class TopicEditing(
             && TopicRules.WhyNotMoveOwn(await channels.FindAsync(after.Channel, user, cancel), opensTopic: true, user) is { } closed
         )
             return ([], Refusal.Forbidden(closed));
-        var restricts = isShown || question is not null ? NewRestriction.Versions : null;
         var settled = wanted.Hidden == true && !topic.IsHidden ? await reports.OpenInAsync(topic.Id, actor, cancel) : [];
         var closings = settled.Select(report => new Change(report, DecisionProperty.Handled, DecisionProperty.Yes));
-        return ([.. closings, .. ChangesOf(topic, wanted).Select(c => c with { Restricts = restricts })], question);
+        return ([.. closings, .. ChangesOf(topic, wanted)], question);
     }
 
     private static IReadOnlyList<Change> ChangesOf(TopicView topic, TopicChanges wanted)

@@ -15,8 +15,8 @@ internal static class TokenCheck
     /// <summary>True if the upgrade begins to ask for confirmations.</summary>
     /// <param name="named">The release; null if the operator has named none.</param>
     public static bool Applies(Release? named, IReadOnlyList<UpgradeReport> nodes) =>
-        nodes.Any(node => (node.SchemaStep ?? EarlierReleases.LastStep) < UnconfirmedTokens.Step)
-        && !(named is not null && RestrictionCheck.StepOf(named, named.Programs, nodes) < UnconfirmedTokens.Step);
+        nodes.Any(node => (node.SchemaStep ?? EarlierReleases.LastStep) < 19)
+        && !(named is not null && RestrictionCheck.StepOf(named, named.Programs, nodes) < 19);
 
     /// <summary>Asks the first of these nodes that answers; null if none does.</summary>
     public static async Task<int?> CountAsync(IEnumerable<NodeSettings> nodes, CancellationToken cancel)
@@ -48,10 +48,9 @@ internal static class TokenCheck
     /// <summary>Revoked and expired tokens are left out. It works with the tables of every release.</summary>
     public static int Count(DbConnection connection)
     {
-        const string HasPolls = "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME = 'poll'";
         return connection.ExecuteScalar<int>(
             $"""
-            SELECT COUNT(*) FROM api_token t WHERE {UnconfirmedTokens.Is(connection.ExecuteScalar<bool>(HasPolls))}
+            SELECT COUNT(*) FROM api_token t WHERE {UnconfirmedTokens.Condition}
               AND NOT EXISTS (SELECT 1 FROM api_token_grant ended WHERE ended.token_id = t.id AND (ended.scopes = ''
                 OR ended.scopes LIKE '%until-%' AND CAST(SUBSTRING_INDEX(ended.scopes, 'until-', -1) AS UNSIGNED) <= UNIX_TIMESTAMP()))
             """

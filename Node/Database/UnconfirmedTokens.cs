@@ -2,14 +2,10 @@ namespace Connect.Node.Database;
 
 /// <summary>
 /// Releases before schema step 12 did not record who created a token. So an administrator can hold such a token of a person, and it opens
-/// no conversation until the person confirms it (docs/operate/old-releases.md). The board enforces this, and <c>connect upgrade</c> counts
-/// the tokens.
+/// no conversation until the person confirms it (docs/operate/old-releases.md).
 /// </summary>
 public static class UnconfirmedTokens
 {
-    /// <summary>The schema step of the first release that asks for a confirmation.</summary>
-    public const int Step = 19;
-
     /// <summary>The property of the decision with which a person confirms a token. Its value is the token's id.</summary>
     public const string Confirmation = "token-confirmed";
 
@@ -30,7 +26,7 @@ public static class UnconfirmedTokens
 
     private const string NamesCreator = "d.property IN ('token', 'program-token')";
 
-    /// <summary>Only releases that record the creators of tokens write these tables. A server that has <c>poll</c> has all.</summary>
+    /// <summary>Only releases that record the creators of tokens write these tables.</summary>
     private static readonly string[] LaterTables =
     [
         "restriction",
@@ -51,13 +47,14 @@ public static class UnconfirmedTokens
     public static Guid OwnId(Guid id, byte[] hash) => Uuid7.FromBytes([.. Uuid7.ToBytes(id)[..^6], .. hash[^6..]]);
 
     /// <summary>An SQL condition: the row <c>t</c> of <c>api_token</c> needs a confirmation.</summary>
-    /// <param name="hasPolls">The server has the table <c>poll</c>.</param>
     /// <remarks>A token whose recorded creator is its own account comes from an unconfirmed one. Before <see cref="OwnId"/>, people could
     /// create only tokens with scopes. Such a token is theirs if an earlier row shows that another creator would have been
     /// recorded.</remarks>
-    public static string Is(bool hasPolls)
+    public static string Condition { get; } = MakeCondition();
+
+    private static string MakeCondition()
     {
-        var earlierRows = (hasPolls ? LaterTables : [])
+        var earlierRows = LaterTables
             .Select(table => $"EXISTS (SELECT 1 FROM {table} e WHERE e.id < t.id AND e.node <> 0)")
             .Append($"EXISTS (SELECT 1 FROM decision d WHERE d.property IN ({LaterProperties}) AND d.id < t.id AND d.node <> 0)");
         return $"""

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 using Dapper;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,16 +16,16 @@ namespace Connect.BoardWeb.Tests.Data.Tables;
 public sealed class DeclaredWritingTests(MariaDbStage stage)
 {
     [Fact]
-    public async Task Rows_and_erasures_are_refused_until_all_members_have_their_schema_step()
+    public async Task Rows_and_decisions_are_refused_until_all_members_have_their_schema_step()
     {
-        await using var node = await BoardNode.StartAsync(stage.Server, "n3", schemaStep: 1);
+        await using var node = await BoardNode.StartAsync(stage.Server, "n3", schemaStep: BoardSchema.Floor);
         await node.ReadyAsync();
         var id = Guid.CreateVersion7();
         var sample = new SampleRows(Guid.CreateVersion7, id, "early");
         NewRow[] rows =
         [
-            .. node.Service<IEnumerable<Table>>().Where(t => t.Step > 1).Select(sample.Of),
-            new NewDecision(id, id, Erasure.Property, Erasure.Drawing, id, ""),
+            .. node.Service<IEnumerable<Table>>().Where(t => t.Step > BoardSchema.Floor).Select(sample.Of),
+            new NewDecision(id, id, CredentialKinds.SecretsRevoked, "", id, ""),
         ];
         foreach (var row in rows)
         {
@@ -38,8 +39,8 @@ public sealed class DeclaredWritingTests(MariaDbStage stage)
                 type = "decision",
                 id,
                 subject = id,
-                property = Erasure.Property,
-                value = Erasure.Document,
+                property = CredentialKinds.SecretsRevoked,
+                value = "",
                 author = id,
                 reason = "",
             }

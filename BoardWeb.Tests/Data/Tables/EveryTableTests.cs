@@ -127,7 +127,6 @@ public sealed class EveryTableTests : IDisposable
         erasures.RemoveAll(e => e.Rule.Of is Erasure.Account or Erasure.Title || e.Rule.Needs is not null); // see PlantedWordTests
         var subjects = erasures.Select(e => (e.Rule.Of, Id: e.Rule.Of == Erasure.File ? sample.File : e.Row.IdIn(e.Rule.Column)));
         await WriteAsync(subjects.Distinct().Select(s => new NewDecision(Next(), s.Id, Erasure.Property, s.Of, Next(), "")));
-        Assert.Equal(1, await SqlAsync($"SELECT COUNT(*) FROM restriction WHERE kind = '{NewRestriction.Erasures}'"));
         var beforeDaemon = await ExportAsync(sample.Owner);
         await AssertErasedAsync();
         await RepairAsync(rows, original);

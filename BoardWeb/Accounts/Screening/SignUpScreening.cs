@@ -12,8 +12,7 @@ public sealed class SignUpScreening(
     BlockList blocks,
     SignUps signUps,
     SignUpRules rules,
-    BoardSettingsReader settings,
-    WriteBatcher writes
+    BoardSettingsReader settings
 )
 {
     /// <summary>Why an account cannot change to this address; null if it can. Otherwise a change would get around the blocks.</summary>
@@ -26,13 +25,11 @@ public sealed class SignUpScreening(
         var verdict = await checkers.OfSignUpAsync(client, address, cancel);
         var network = settings.Current.Spam.HasRules ? SignUps.NetworkOf(client) : 0;
         var appliesAnyway = rules.NeedsAddress || settings.Current.SignUp == SignUpPolicy.Approval;
-        var isRecorded = writes.AllHave(CoreTables.SignUp.Step);
         return Rows;
 
         IEnumerable<NewRow> Rows(Func<Guid> next, Guid account)
         {
-            if (isRecorded)
-                yield return new NewRow(next(), CoreTables.SignUp, [account, network, (int)verdict]);
+            yield return new NewRow(next(), CoreTables.SignUp, [account, network, (int)verdict]);
             if (verdict != Verdict.Clean && !appliesAnyway)
                 yield return new NewDecision(next(), account, DecisionProperty.Role, Roles.Reader, account, "");
         }

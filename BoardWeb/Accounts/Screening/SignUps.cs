@@ -42,13 +42,12 @@ public sealed class SignUps(BoardDatabase database, ChangeFeed feed, TimeProvide
     public async ValueTask<SignUp?> OfAsync(Guid account, CancellationToken cancel) =>
         _known.TryGet(account, out var known) ? known : (await OfAsync([account], cancel)).GetValueOrDefault(account);
 
-    public async Task<Dictionary<Guid, SignUp?>> OfAsync(IEnumerable<Guid> accounts, CancellationToken cancel) =>
-        feed.Has(CoreTables.SignUp) ? await _known.GetAllAsync(accounts, ReadAsync, cancel) : [];
+    public Task<Dictionary<Guid, SignUp?>> OfAsync(IEnumerable<Guid> accounts, CancellationToken cancel) =>
+        _known.GetAllAsync(accounts, ReadAsync, cancel);
 
     /// <summary>True if anybody has signed up by themselves.</summary>
-    public async ValueTask<bool> AnyAsync(CancellationToken cancel) =>
-        feed.Has(CoreTables.SignUp)
-        && await _hasRows.GetAsync(
+    public ValueTask<bool> AnyAsync(CancellationToken cancel) =>
+        _hasRows.GetAsync(
             CoreTables.SignUp,
             () => database.ReadAsync(c => c.QueryOnce<byte[]>("SELECT id FROM sign_up LIMIT 1").Count > 0),
             cancel
@@ -57,8 +56,6 @@ public sealed class SignUps(BoardDatabase database, ChangeFeed feed, TimeProvide
     /// <summary>The number of sign-ups within <see cref="BurstLasts"/> if there was a burst in that time; otherwise 0.</summary>
     public async Task<int> InBurstAsync(CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.SignUp))
-            return 0;
         var now = time.GetUtcNow();
         var range = $"0x{Uuid7.LowestAt(now - BurstLasts):N} AND 0x{Uuid7.Horizon(now):N}";
         var sql = $"SELECT id FROM sign_up WHERE id BETWEEN {range} ORDER BY id LIMIT {MaxKnown}";

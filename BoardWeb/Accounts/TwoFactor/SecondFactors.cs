@@ -18,7 +18,6 @@ public sealed record SecondFactor(Guid Id, string Secret, IReadOnlyList<string> 
 /// <summary>Turns two-factor authentication on and off, and checks its codes (docs/use/sign-in.md).</summary>
 public sealed class SecondFactors(
     BoardDatabase database,
-    ChangeFeed feed,
     WriteBatcher writes,
     IWriteState gate,
     WaysIn ways,
@@ -34,16 +33,11 @@ public sealed class SecondFactors(
     /// <summary>Codes are checked one at a time. Otherwise many could be tried before the first wrong one is counted.</summary>
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    /// <summary>False while a member has an older version, which would not ask for a code.</summary>
-    public bool IsAvailable => gate.SchemaStep >= CoreTables.SecondFactor.Step;
-
     /// <summary>Null if the account has no second factor.</summary>
     public Task<SecondFactor?> OfAsync(Guid account, CancellationToken cancel) =>
         database.ReadAsync(
             connection =>
             {
-                if (!feed.Has(CoreTables.SecondFactor) && !IsAvailable)
-                    return null;
                 if (LatestRows.Find<Row>(connection, Order, new { account }) is not { Secret.Length: > 0 } row)
                     return null;
                 var hashes = row.RecoveryHashes.Split(' ');
@@ -65,8 +59,6 @@ public sealed class SecondFactors(
         CancellationToken cancel
     )
     {
-        if (!IsAvailable)
-            throw new NodeBusyException(T["TwoFactorAfterUpgrade"]);
         if (OneTimeCodes.StepOf(secret, code, time.GetUtcNow()) is not { } step)
             return null;
         var (codes, encrypted) = (OneTimeCodes.NewRecoveryCodes(), _protector.Protect(secret));

@@ -38,7 +38,7 @@ public sealed class DaemonProbe(
     private volatile NodeReport? _report;
     private volatile string _lastError = "";
     private volatile int _schemaStep = 1;
-    private volatile int _writableSchemaStep = 1;
+    private volatile int _writableSchemaStep = BoardSchema.Floor;
     private int? _sessionRenewals;
     private bool _changedOutOfService;
     private volatile bool _holdsOtherRing;
@@ -59,12 +59,12 @@ public sealed class DaemonProbe(
     /// <summary>As <see cref="IWriteState.WhyOnlyRead"/>.</summary>
     public string? WhyOnlyRead => IsFresh ? _readOnly?.Invoke() : null;
 
-    /// <summary>The last schema step that all members have run, and 1 if that is not known. Tables of later steps must not be written
-    /// to.</summary>
+    /// <summary>The daemon answers, and knows that all members have run <see cref="BoardSchema.Floor"/>.</summary>
+    public bool AllHaveFloor => IsFresh && _report is { SchemaStep: >= BoardSchema.Floor };
+
     public int SchemaStep => IsFresh ? _schemaStep : 1;
 
-    /// <summary>As <see cref="SchemaStep"/>, but from the last report that allowed writes. For writes that have begun: a silent or
-    /// restarted daemon does not know the step, and new writes are refused then.</summary>
+    /// <summary>As <see cref="IWriteState.LastSchemaStep"/>.</summary>
     public int LastSchemaStep => _writableSchemaStep;
 
     /// <summary>The <see cref="RowsVersion.Number"/> with which the node returned to service after its rows had changed.</summary>
@@ -150,7 +150,7 @@ public sealed class DaemonProbe(
             _schemaStep = report.SchemaStep;
             _reachesAll = !report.Members.Any(member => member.State is NodeState.Suspect or NodeState.Unreachable);
             _seesOthers = report.Members.Any(member => member.Name != settings.Name && member.State == NodeState.Alive);
-            if (report.Writable)
+            if (report is { Writable: true, SchemaStep: >= BoardSchema.Floor })
                 _writableSchemaStep = report.SchemaStep;
             if (_sessionRenewals is { } known && known != report.SessionRenewals)
                 Database.RenewSessions();
@@ -158,7 +158,12 @@ public sealed class DaemonProbe(
             Interlocked.Exchange(ref _answered, Stopwatch.GetTimestamp());
             // Readers see this text. The rest of the daemon's reason can name a node.
             _readOnly = report.ReadOnly is { } why ? () => T["NodeReadOnly", why.Split(',')[0]] : null;
-            _closed = report.Writable ? null : _readOnly ?? (() => T["NodeNotWritable", report.State.Word()]);
+            _closed = report switch
+            {
+                { Writable: false } => _readOnly ?? (() => T["NodeNotWritable", report.State.Word()]),
+                { SchemaStep: < BoardSchema.Floor } => () => T["NeedsUpgrade"],
+                _ => null,
+            };
             _fault = report.Serving
                 ? null
                 : $"The daemon of this node says that the node is out of service ({report.State.Word()}): {report.Why}";

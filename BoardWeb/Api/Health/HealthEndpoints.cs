@@ -18,6 +18,7 @@ namespace Connect.BoardWeb.Api.Health;
 /// <summary>Decides whether this node should get traffic. The results are in memory, so load balancers can ask often.</summary>
 public sealed class Readiness(
     DatabaseProbe database,
+    SchemaFloor floor,
     DaemonProbe daemon,
     Heartbeats heartbeats,
     KeyRingReader keys,
@@ -56,6 +57,8 @@ public sealed class Readiness(
             reasons.Add("The web server is shutting down.");
         if (database.Fault is { } silent)
             reasons.Add(silent);
+        else if (floor.Fault is { } old)
+            reasons.Add(old);
         else if (heartbeats.Report.CannotRead is { } read)
             reasons.Add($"Pages cannot be read: {read.Reason}");
         else if (pace.Fault is { } stuck)

@@ -96,7 +96,7 @@ public sealed class Heartbeats(
     public async Task BeatAsync(CancellationToken cancel)
     {
         _postsFailed |= PostsFail(); // until a heartbeat has proven the opposite
-        var visit = new Visit(ring.SchemaStep >= BoardSchema.HeartbeatStep, _postsFailed, !_worked);
+        var visit = new Visit(ring.AllHaveFloor, _postsFailed, !_worked);
         var work = database.Heartbeat.RunAsync(connection => Run(connection, visit), Deadline, cancel);
         var state = Task.FromResult("");
         if (await Task.WhenAny(work, Task.Delay(Waits, time, cancel)) != work)
@@ -201,7 +201,7 @@ public sealed class Heartbeats(
     }
 
     /// <summary>The progress of one heartbeat. The database thread writes it, also after the deadline.</summary>
-    /// <param name="RingHasTable">Every member has the table of heartbeats, so rows of it can be written.</param>
+    /// <param name="RingHasTable">Every member is known to have the table of heartbeats, so rows of it can be written.</param>
     private sealed record Visit(bool RingHasTable, bool PostsFail, bool AfterFailure)
     {
         /// <summary>The server's number of the connection; 0 if it is not known yet.</summary>

@@ -26,7 +26,6 @@ public sealed class QuickProbe(RequestDelegate next, Readiness readiness)
     {
         if (context.Request.Path.Value != "/health/ready" || context.Request.Headers[Header] != "ask")
             return next(context);
-        // Earlier releases answer 200, which does not pass.
         var isReady = readiness.Reasons().Count == 0;
         context.Response.StatusCode = isReady ? StatusCodes.Status204NoContent : StatusCodes.Status503ServiceUnavailable;
         return Task.CompletedTask;

@@ -31,27 +31,22 @@ public sealed class ActReader(BoardDatabase database, ChangeFeed feed)
 
     private static readonly string[] BasisColumns = ["account_id", "credential_id", "maker_id", "source_id"];
 
-    /// <summary>False during an upgrade, until the server has the tables.</summary>
-    public bool Exist => feed.Has(CoreTables.HeldGrant);
-
     /// <summary>An SQL condition: the row is in the name of this account, or came with a token that it made.</summary>
     /// <param name="row">The alias of a table with an <c>author_id</c>.</param>
-    public string IsBy(string row, Guid account) =>
-        Exist
-            ? $"IF({row}.author_id = 0x{account:N}, NOT {IsOfBoard(row)}, {HasAct(row, $"maker_id = 0x{account:N}")})"
-            : $"{row}.author_id = 0x{account:N}";
+    public static string IsBy(string row, Guid account) =>
+        $"IF({row}.author_id = 0x{account:N}, NOT {IsOfBoard(row)}, {HasAct(row, $"maker_id = 0x{account:N}")})";
 
     /// <summary>An SQL condition: the board wrote the row to hold a grant back, whoever its author is.</summary>
-    public string IsOfBoard(string row) => Exist ? HasAct(row, $"acted_as = '{Act.Holding}'") : "FALSE";
+    public static string IsOfBoard(string row) => HasAct(row, $"acted_as = '{Act.Holding}'");
 
     /// <summary>An SQL expression: the <see cref="Act.Maker"/> of a row, or NULL.</summary>
-    public string MakerOf(string row) => Exist ? $"(SELECT MIN(made.maker_id) FROM act made WHERE made.row_id = {row}.id)" : "NULL";
+    public static string MakerOf(string row) => $"(SELECT MIN(made.maker_id) FROM act made WHERE made.row_id = {row}.id)";
 
     /// <summary>The rows from one id to another that came with a token which this account made.</summary>
     public async Task<HashSet<Guid>> ThroughAsync(Guid maker, Guid first, Guid last, CancellationToken cancel)
     {
         var sql = $"SELECT row_id FROM act WHERE maker_id = @me AND row_id BETWEEN 0x{first:N} AND 0x{last:N} AND table_name <> 'post'";
-        return Exist ? [.. (await database.ReadAsync(c => c.QueryOnce<byte[]>(sql, maker), cancel)).Select(Ids.Of)] : [];
+        return [.. (await database.ReadAsync(c => c.QueryOnce<byte[]>(sql, maker), cancel)).Select(Ids.Of)];
     }
 
     /// <inheritdoc cref="ActRecording.Turns"/>
@@ -78,7 +73,7 @@ public sealed class ActReader(BoardDatabase database, ChangeFeed feed)
             SELECT COUNT(*), COUNT(IF(a.acted_as IN ('{Roles.Moderator}', '{Roles.Administrator}'), 1, NULL))
             FROM held_grant h JOIN act a ON a.id = h.act_id WHERE h.state = '{NewHold.Held}' AND {Holds.IsLatest("h")}
             """;
-        var (all, ofStaff) = Exist ? await database.ReadAsync(c => c.QuerySingle<(int, int)>(sql), cancel) : default;
+        var (all, ofStaff) = await database.ReadAsync(c => c.QuerySingle<(int, int)>(sql), cancel);
         return all == 0 ? null : new(all, ofStaff);
     }
 
@@ -111,7 +106,7 @@ public sealed class ActReader(BoardDatabase database, ChangeFeed feed)
     public async Task<string?> StateOfAsync(Guid row, CancellationToken cancel)
     {
         var sql = $"SELECT h.state FROM act a JOIN held_grant h ON h.act_id = a.id WHERE a.row_id = @me AND {Holds.IsLatest("h")}";
-        return Exist ? (await database.ReadAsync(c => c.QueryOnce<string>(sql, row), cancel)).FirstOrDefault() : null;
+        return (await database.ReadAsync(c => c.QueryOnce<string>(sql, row), cancel)).FirstOrDefault();
     }
 
     /// <summary>The acts that wait for an administrator and their causes, the earliest first.</summary>
@@ -122,7 +117,7 @@ public sealed class ActReader(BoardDatabase database, ChangeFeed feed)
             SELECT h.act_id, h.cause_id FROM held_grant h
             WHERE h.state = '{NewHold.Held}' AND h.act_id >= @me AND {Holds.IsLatest("h")} ORDER BY h.act_id LIMIT {limit}
             """;
-        var rows = Exist ? await database.ReadAsync(c => c.QueryOnce<(byte[] Act, byte[] Cause)>(sql, first), cancel) : [];
+        var rows = await database.ReadAsync(c => c.QueryOnce<(byte[] Act, byte[] Cause)>(sql, first), cancel);
         return rows.ConvertAll(row => (Ids.Of(row.Act), Ids.Of(row.Cause)));
     }
 

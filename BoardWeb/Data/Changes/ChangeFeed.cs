@@ -69,6 +69,9 @@ public sealed class ChangeFeed : IDisposable
 
     public IReadOnlyList<Table> Followed { get; }
 
+    /// <summary>Those of <see cref="Followed"/> that the server has.</summary>
+    public IEnumerable<Table> FollowedHere => Followed.Where(Has);
+
     /// <inheritdoc cref="PageLag"/>
     public TimeSpan Lag { get; }
 
@@ -123,7 +126,8 @@ public sealed class ChangeFeed : IDisposable
         }
     }
 
-    /// <summary>False if the server has not run the schema step of this table yet, as during an upgrade.</summary>
+    /// <summary>False if the server has not run the schema step of this table yet. Ask only for tables after
+    /// <see cref="BoardSchema.Floor"/>.</summary>
     public bool Has(Table table) => _queries.Has(table) || !_queries.Has(CoreTables.Post);
 
     /// <inheritdoc cref="ChangeCursor.MayArrive"/>

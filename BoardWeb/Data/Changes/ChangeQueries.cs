@@ -106,8 +106,7 @@ public sealed class ChangeQueries(BoardDatabase database)
     {
         var tables = after.Keys.Where(Has).ToList();
         var parts = tables.Select((table, i) => PartOf(table, new(i, after[table], limit, _tables[table.Name]), gapOf)).ToList();
-        if (Has(CoreTables.Heartbeat))
-            parts.Add($"(SELECT -1, node, {IdAt("written_at", "''")}, {Columns([])} FROM heartbeat)");
+        parts.Add($"(SELECT -1, node, {IdAt("written_at", "''")}, {Columns([])} FROM heartbeat)");
         parts.Add($"(SELECT -2, node, up_to, {Columns([])} FROM read_mark WHERE account_id = {Notes} AND subject_id = {Notes})");
         var sql = string.Join(" UNION ALL ", parts);
         List<(int Table, long Node, byte[] Id, byte[]? A, byte[]? B, byte[]? C)> rows;

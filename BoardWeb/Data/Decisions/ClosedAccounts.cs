@@ -9,7 +9,7 @@ using Dapper;
 namespace Connect.BoardWeb.Data.Decisions;
 
 /// <summary>Finds the closed accounts, and those of their posts, files and titles that have no decision to erase them.</summary>
-public sealed class ClosedAccounts(BoardDatabase database, ChangeFeed feed)
+public sealed class ClosedAccounts(BoardDatabase database)
 {
     /// <summary>The number of rows that one query searches, because authors have no index.</summary>
     private const int SearchedAtOnce = 10_000;
@@ -29,7 +29,7 @@ public sealed class ClosedAccounts(BoardDatabase database, ChangeFeed feed)
                 AND {HasNoLater(
                 $"decision l WHERE l.subject_id = t.subject_id AND l.property = t.property AND l.value <> '{Erasure.NoTitle}'"
             )}
-                AND {(feed.Has(CoreTables.TopicTag) ? HasNoLater("topic_tag l WHERE l.topic_id = t.subject_id") : "TRUE")})
+                AND {HasNoLater("topic_tag l WHERE l.topic_id = t.subject_id")})
             """;
 
     /// <summary>The closed accounts, and whether each wants its posts erased.</summary>

@@ -50,12 +50,12 @@ internal static class Delegation
         """;
 
     /// <summary>Who created each token, and whether it is delegated. A token is left out until its log entry has arrived.</summary>
-    public static Dictionary<Guid, TokenGift> Of(ChangeFeed feed, DbConnection connection, List<Guid> tokens)
+    public static Dictionary<Guid, TokenGift> Of(DbConnection connection, List<Guid> tokens)
     {
         if (tokens.Count == 0)
             return [];
         var sql = $"""
-            SELECT t.id, d.author_id, {IsPerson(feed, $"AND d.property = '{DecisionProperty.Token}' AND s.id < t.id")} AS is_delegated,
+            SELECT t.id, d.author_id, {IsPerson($"AND d.property = '{DecisionProperty.Token}' AND s.id < t.id")} AS is_delegated,
               EXISTS (SELECT 1 FROM decision c WHERE c.subject_id = a.id AND c.property = '{Confirmation}' AND c.value = d.value
                 AND c.author_id = a.id AND c.node <> {ImportedRow.Origin}) AS is_confirmed
             FROM api_token t JOIN account a ON a.id = t.account_id
@@ -102,29 +102,29 @@ internal static class Delegation
     }
 
     /// <param name="sessionsBefore">Sessions count up to this id. A token must not lock itself out by being used as a password.</param>
-    public static bool IsOfPerson(ChangeFeed feed, DbConnection connection, Guid account, Guid sessionsBefore) =>
+    public static bool IsOfPerson(DbConnection connection, Guid account, Guid sessionsBefore) =>
         connection.ExecuteScalar<bool>(
-            $"SELECT COUNT(*) FROM account a WHERE a.id = @id AND {IsPerson(feed, "AND s.id < @before")}",
+            $"SELECT COUNT(*) FROM account a WHERE a.id = @id AND {IsPerson("AND s.id < @before")}",
             new { id = Ids.Bytes(account), before = Ids.Bytes(sessionsBefore) }
         );
 
     /// <summary>An SQL condition: a person has signed in to the account <c>a</c> on this board, or has set up a way to do so.</summary>
-    public static string IsUsed(ChangeFeed feed) =>
+    public static string IsUsed =>
         $"""
             (EXISTS (SELECT 1 FROM login_key k WHERE k.account_id = a.id AND k.node <> {ImportedRow.Origin})
               OR EXISTS (SELECT 1 FROM passkey k WHERE k.account_id = a.id)
-              OR EXISTS (SELECT 1 FROM external_login k WHERE k.account_id = a.id) OR {IsFounder} OR {HasSession(feed, "")})
+              OR EXISTS (SELECT 1 FROM external_login k WHERE k.account_id = a.id) OR {IsFounder} OR {HasSession("")})
             """;
 
     /// <summary>The accounts whose sessions can have begun with a token from this administrator as the password.</summary>
-    public static List<Guid> SignedInThrough(ChangeFeed feed, DbConnection connection, Guid giver) =>
+    public static List<Guid> SignedInThrough(DbConnection connection, Guid giver) =>
         [
             .. connection
                 .Query<byte[]>(
                     $"""
                     SELECT DISTINCT a.id FROM decision d JOIN account a ON a.id = d.subject_id
                     WHERE {IsAboutToken} AND d.author_id = @giver AND a.id <> @giver
-                      AND NOT {HasSignInMethod} AND NOT {IsFounder} AND {HasSession(feed)}
+                      AND NOT {HasSignInMethod} AND NOT {IsFounder} AND {HasSession()}
                     """,
                     new { giver = Ids.Bytes(giver), before = Ids.Bytes(Guid.AllBitsSet) }
                 )
@@ -135,16 +135,14 @@ internal static class Delegation
     /// itself. If the account has no other sign-in method and none of them serves as its password, its own tokens that do stay too.
     /// </summary>
     /// <param name="getsPassword">The account is about to get a password, so it needs no token as one.</param>
-    public static HashSet<Guid> Lasting(ChangeFeed feed, DbConnection connection, Guid account, bool getsPassword)
+    public static HashSet<Guid> Lasting(DbConnection connection, Guid account, bool getsPassword)
     {
         // Only the cluster key creates a token without a session or another token.
-        var isByKey = feed.Has(CoreTables.Act)
-            ? "EXISTS (SELECT 1 FROM act x WHERE x.row_id = t.id AND x.account_id = a.id AND x.credential_id IS NULL)"
-            : "FALSE";
+        const string IsByKey = "EXISTS (SELECT 1 FROM act x WHERE x.row_id = t.id AND x.account_id = a.id AND x.credential_id IS NULL)";
         var isFirst = $"t.id = (SELECT MIN(o.id) FROM api_token o WHERE o.account_id = a.id AND {ValidId.Is("o.id")})";
         var isRestored = $"t.node = {ImportedRow.Origin}";
         var sql = $"""
-            SELECT t.id, NOT {IsPerson(feed, "AND s.id < t.id")} OR {IsFounder} AND ({isFirst} OR {isRestored} OR {isByKey}) AS stays,
+            SELECT t.id, NOT {IsPerson("AND s.id < t.id")} OR {IsFounder} AND ({isFirst} OR {isRestored} OR {IsByKey}) AS stays,
               NOT {HasSignInMethod} AND NOT EXISTS (SELECT 1 FROM api_token_grant g
                 WHERE g.token_id = t.id AND g.scopes NOT LIKE '%unrestricted' AND {RowOrder.Grants.IsLatest("g")}) AS is_password,
               EXISTS (SELECT 1 FROM decision d
@@ -182,12 +180,9 @@ internal static class Delegation
         $"EXISTS (SELECT 1 FROM api_token_grant g WHERE g.token_id = {token} AND g.scopes = '' AND {RowOrder.Grants.IsLatest("g")})";
 
     /// <param name="sessions">Conditions for the sessions <c>s</c> that count.</param>
-    private static string IsPerson(ChangeFeed feed, string sessions) =>
-        $"""
-            ({HasSignInMethod} OR {IsFounder} OR {HasSession(feed, sessions)}
-              OR {(feed.Has(CoreTables.Participant) ? HasOldConversations : "FALSE")})
-            """;
+    private static string IsPerson(string sessions) =>
+        $"({HasSignInMethod} OR {IsFounder} OR {HasSession(sessions)} OR {HasOldConversations})";
 
-    private static string HasSession(ChangeFeed feed, string which = "AND s.id < @before") =>
-        feed.Has(CoreTables.BegunSession) ? $"EXISTS (SELECT 1 FROM begun_session s WHERE s.account_id = a.id {which})" : "FALSE";
+    private static string HasSession(string which = "AND s.id < @before") =>
+        $"EXISTS (SELECT 1 FROM begun_session s WHERE s.account_id = a.id {which})";
 }

@@ -23,7 +23,7 @@ public sealed record Demonstration(IReadOnlyDictionary<Guid, bool> People, IRead
 }
 
 /// <summary>Recognizes the demonstration by its ids, which the command line computes from the name of the ring.</summary>
-public sealed class DemoRows(BoardDatabase database, ChangeFeed feed, NodeSettings settings)
+public sealed class DemoRows(BoardDatabase database, NodeSettings settings)
 {
     /// <summary>The stored reason for deleting its channels.</summary>
     public const string Removed = "removed with the demonstration";
@@ -40,7 +40,7 @@ public sealed class DemoRows(BoardDatabase database, ChangeFeed feed, NodeSettin
             WHERE property = '{DecisionProperty.Place}' AND node = {ImportedRow.Origin} AND {ValidId.Is("id")} LIMIT {MaxRows}
             """;
         var places = (
-            from row in feed.Has(CoreTables.Participant) ? connection.Query<(byte[] Id, byte[] Channel)>(sql) : []
+            from row in connection.Query<(byte[] Id, byte[] Channel)>(sql)
             let place = (Time: Uuid7.TimeOf(Ids.Of(row.Id)), Channel: Ids.Of(row.Channel))
             where Ids.Of(row.Id) == NamedId.Of(place.Time, $"demo {DecisionProperty.Place}", $"{settings.Cluster}\n{place.Channel}")
             where !NamedId.HasNoTime(Ids.Of(row.Id))
@@ -63,13 +63,13 @@ public sealed class DemoRows(BoardDatabase database, ChangeFeed feed, NodeSettin
 
     /// <summary>Administrators can import any id. So an account counts only if it never had a way in, an address or imported
     /// conversations.</summary>
-    private IEnumerable<(Guid, bool)> PeopleAt(DbConnection connection, DateTimeOffset time) =>
+    private static IEnumerable<(Guid, bool)> PeopleAt(DbConnection connection, DateTimeOffset time) =>
         connection
             .Query<(byte[] Id, bool IsOpen)>(
                 $"""
                 SELECT a.id, {NameQueries.IsOpen("a.id")} FROM account a
                 WHERE a.id >= @first AND a.id < @end AND a.node = {ImportedRow.Origin}
-                  AND NOT {Delegation.IsUsed(feed)} AND NOT {UnconfirmedTokens.HasSignInMethod}
+                  AND NOT {Delegation.IsUsed} AND NOT {UnconfirmedTokens.HasSignInMethod}
                   AND NOT EXISTS (SELECT 1 FROM mail_address k WHERE k.account_id = a.id)
                   AND NOT EXISTS (SELECT 1 FROM participant k WHERE k.account_id = a.id AND k.node = {ImportedRow.Origin})
                   AND NOT EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = a.id AND d.property IN ('{DecisionProperty.Token}',

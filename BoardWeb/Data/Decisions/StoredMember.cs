@@ -27,8 +27,8 @@ public sealed record StoredMember(Guid Id, string Name, IReadOnlyList<Decision> 
     ];
 
     /// <summary>The next accounts in the order of their ids.</summary>
-    /// <param name="visitsUpTo">Later visits are from a wrong clock. Null if the server does not have their table yet.</param>
-    public static List<StoredMember> After(DbConnection connection, Guid after, DateTimeOffset? visitsUpTo)
+    /// <param name="visitsUpTo">Later visits are from a wrong clock.</param>
+    public static List<StoredMember> After(DbConnection connection, Guid after, DateTimeOffset visitsUpTo)
     {
         var ids = connection.QueryOnce<byte[]>($"SELECT id FROM account WHERE id > 0x{after:N} ORDER BY id LIMIT {ReadAtOnce}");
         return ids.Count == 0 ? [] : Read(connection, $"a.id > 0x{after:N} AND a.id <= 0x{Ids.Of(ids[^1]):N}", visitsUpTo);
@@ -36,15 +36,14 @@ public sealed record StoredMember(Guid Id, string Name, IReadOnlyList<Decision> 
 
     /// <summary>Those of these accounts that have arrived.</summary>
     /// <param name="visitsUpTo">As in <see cref="After"/>.</param>
-    public static List<StoredMember> Of(DbConnection connection, IEnumerable<Guid> accounts, DateTimeOffset? visitsUpTo) =>
+    public static List<StoredMember> Of(DbConnection connection, IEnumerable<Guid> accounts, DateTimeOffset visitsUpTo) =>
         Read(connection, $"a.id IN ({string.Join(',', accounts.Select(id => $"0x{id:N}"))})", visitsUpTo);
 
-    private static List<StoredMember> Read(DbConnection connection, string which, DateTimeOffset? visitsUpTo)
+    private static List<StoredMember> Read(DbConnection connection, string which, DateTimeOffset visitsUpTo)
     {
-        var visit = visitsUpTo is { } last
-            ? "(SELECT MAX(v.visited_at) FROM last_visit v WHERE v.account_id = a.id AND v.visited_at BETWEEN 0 AND "
-                + $"{last.ToUnixTimeMilliseconds()})"
-            : "NULL";
+        var visit =
+            "(SELECT MAX(v.visited_at) FROM last_visit v WHERE v.account_id = a.id AND v.visited_at BETWEEN 0 AND "
+            + $"{visitsUpTo.ToUnixTimeMilliseconds()})";
         var accounts = connection.QueryOnce<(byte[] Id, string Name, long Visit)>(
             $"SELECT a.id, a.name, CAST(COALESCE({visit}, 0) AS SIGNED) FROM account a WHERE {which} ORDER BY a.id"
         );

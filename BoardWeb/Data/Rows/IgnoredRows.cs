@@ -35,11 +35,9 @@ public static class IgnoredRows
         // They go by the server's clock. If only one of the two clocks is behind, right rows must not count as ignored.
         var ofServer = DateTimeOffset.FromUnixTimeSeconds(connection.ExecuteScalar<long>("SELECT UNIX_TIMESTAMP()"));
         var last = Uuid7.LowestAt((now > ofServer ? now : ofServer) + ValidId.FormerMaxAhead + Uuid7.MaxDrift);
-        var tables = connection.QueryOnce<string>("SHOW TABLES");
         return
         [
             .. from order in Orders
-            where tables.Contains(order.Table.Name)
             from pair in Pairs(connection, order, last)
             let kept = Kept(connection, pair.Ignored, pair.Shown, last)
             where kept is not null

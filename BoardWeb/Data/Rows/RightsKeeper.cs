@@ -8,9 +8,10 @@ using Dapper;
 namespace Connect.BoardWeb.Data.Rows;
 
 /// <summary>Replaces <see cref="IgnoredRows"/>, so that an upgrade adds no readers or rights (docs/operate/old-releases.md). It runs before
-/// the board answers, and then until all members have been upgraded.</summary>
+/// the board answers, and then until the ring allows writes.</summary>
 public sealed partial class RightsKeeper(
     BoardDatabase database,
+    SchemaFloor floor,
     ChangeFeed feed,
     WriteBatcher writes,
     TimeProvider time,
@@ -31,7 +32,8 @@ public sealed partial class RightsKeeper(
     /// <summary>Rows must be replaced before anything is answered.</summary>
     public bool Holds => _holds;
 
-    /// <summary>Delays requests until the rights are checked. Delaying the feed is not enough: tokens are read without it.</summary>
+    /// <summary>Delays requests until the schema and the rights are checked. Delaying the feed is not enough: tokens are read without
+    /// it.</summary>
     public Task RunAsync(HttpContext context, RequestDelegate next) =>
         (_hasRead && !_holds)
         || context.Request.Path.StartsWithSegments("/health")
@@ -48,6 +50,7 @@ public sealed partial class RightsKeeper(
         List<NewRow> rows;
         try
         {
+            await floor.RequireAsync(cancel);
             rows = await database.ReadAsync(Corrections, cancel);
             if (rows.Count > 0 && !_holds)
                 Found(log, rows.Count);
@@ -64,7 +67,7 @@ public sealed partial class RightsKeeper(
             _looked.TrySetResult();
         }
         foreach (var some in rows.GroupBy(row => Uuid7.TimeOf(row.Id).Date).SelectMany(day => day.Chunk(AtOnce)))
-            await writes.WriteAsync(new(next => [.. some.Select(row => new NewRow(next(), row.Table, row.Values))]) { Repeats = true });
+            await writes.WriteAsync(new(next => [.. some.Select(row => new NewRow(next(), row.Table, row.Values))]));
         _holds = false;
     }
 
@@ -76,7 +79,8 @@ public sealed partial class RightsKeeper(
         {
             try
             {
-                var isUpgraded = writes.AllHave(RestrictionKind.StepOf(RestrictionKind.Clocks));
+                // Writes are allowed only when no member ignores rows any more, so this look is the last one that is needed.
+                var isUpgraded = writes.Closed is null;
                 await KeepAsync(stoppingToken);
                 if (isUpgraded && !_hasEnded && await database.ReadAsync(HasRing, stoppingToken))
                     await writes.WriteAsync(new(next => [IdNotes.Upgraded(next())]));
@@ -92,6 +96,8 @@ public sealed partial class RightsKeeper(
     private async Task AfterLookAsync(HttpContext context, RequestDelegate next)
     {
         await _looked.Task.WaitAsync(context.RequestAborted);
+        if (floor.Fault is not null)
+            throw new NodeBusyException(T["NodeLacksDatabase"]);
         if (!_hasRead)
             throw new DatabaseUnavailableException("Changes from a wrong clock could not be read yet.", _cause);
         if (_holds)

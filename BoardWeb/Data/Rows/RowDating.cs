@@ -50,24 +50,22 @@ public sealed partial class RowDating(
     /// <returns>False if too many rows are ahead.</returns>
     private async Task<bool> DateAsync(CancellationToken cancel)
     {
-        var (now, tables) = (time.GetUtcNow(), IdNotes.Dated.Where(feed.Has).ToList());
+        var now = time.GetUtcNow();
         var horizon = Uuid7.Horizon(now);
-        var parts = tables.Select((table, i) => $"SELECT {i}, id FROM {table} WHERE id > 0x{horizon:N} AND id <= {ValidId.LastSql}");
+        var parts = IdNotes.Dated.Select(table => $"SELECT id FROM {table} WHERE id > 0x{horizon:N} AND id <= {ValidId.LastSql}");
         var sql = $"{string.Join(" UNION ALL ", parts)} LIMIT {RowDates.MaxAhead + 1}";
-        var ahead = await database.ReadAsync(c => c.QueryOnce<(int Table, byte[] Id)>(sql), cancel);
+        var ahead = await database.ReadAsync(c => c.QueryOnce<byte[]>(sql), cancel);
         if (ahead.Count > RowDates.MaxAhead)
             return false;
-        var undated = ahead.ConvertAll(row => (Table: tables[row.Table], Id: Ids.Of(row.Id))).FindAll(row => IsUndated(row.Id));
+        var undated = ahead.ConvertAll(Ids.Of).FindAll(IsUndated);
         if (undated.Count > 0)
         {
             await feed.LatestAsync(cancel);
             // What people have written since a clock was corrected is later than the rows from before.
             var corrected = dates.RestartedAt is var restart && restart < now && now - restart < Every ? restart : now;
             var earlier = Uuid7.Following(Uuid7.LowestAt(corrected - Margin));
-            foreach (var some in undated.Where(row => IsUndated(row.Id)).OrderBy(row => row.Id).Chunk(AtOnce))
-                await WriteAsync(some, now, id =>
-                    dates.Arrivals.TryGetValue(id, out var arrived) && arrived < horizon ? arrived : earlier()
-                );
+            foreach (var some in undated.Where(IsUndated).Order().Chunk(AtOnce))
+                await WriteAsync(some, id => dates.Arrivals.TryGetValue(id, out var arrived) && arrived < horizon ? arrived : earlier());
             await feed.LatestAsync(cancel);
         }
         foreach (var row in dates.Arrivals.Keys.Where(row => !IsUndated(row)))
@@ -77,21 +75,8 @@ public sealed partial class RowDating(
         bool IsUndated(Guid id) => dates.Earliest(id) > horizon;
     }
 
-    private Task<WriteResult> WriteAsync((Table Table, Guid Id)[] rows, DateTimeOffset now, Func<Guid, Guid> dateOf)
-    {
-        // Earlier releases would ignore such a ban or revocation.
-        var restricts = Array.Exists(rows, row =>
-            row.Table.Key.Count > 0 && row.Table != CoreTables.Attention && Uuid7.TimeOf(row.Id) > now + ValidId.FormerMaxAhead
-        );
-        return writes.WriteAsync(
-            new(next =>
-                [
-                    .. rows.Select(row => IdNotes.Date(next(), row.Id, dateOf(row.Id))),
-                    .. NewRestriction.Of(writes, next, restricts ? NewRestriction.Clocks : null),
-                ]
-            )
-        );
-    }
+    private Task<WriteResult> WriteAsync(Guid[] rows, Func<Guid, Guid> dateOf) =>
+        writes.WriteAsync(new(next => [.. rows.Select(row => IdNotes.Date(next(), row, dateOf(row)))]));
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "Rows from a wrong clock cannot be dated now: {Reason}")]
     private static partial void NotNow(ILogger logger, string reason);

@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Data.Settings;
 public sealed record NewAppearanceText(Guid Id, Guid Author, string Body) : NewRow(Id, CoreTables.AppearanceText, [Author, Body]);
 
 /// <summary>Reads the versions of pages and of the own CSS. The <see cref="Appearance"/> says which count, and who can read them.</summary>
-public sealed class AppearanceTexts(BoardDatabase database, ChangeFeed feed)
+public sealed class AppearanceTexts(BoardDatabase database)
 {
     /// <summary>The error in a text, or null.</summary>
     public static string? Fault(string text)
@@ -24,8 +24,6 @@ public sealed class AppearanceTexts(BoardDatabase database, ChangeFeed feed)
     public async Task<string?> FindAsync(Guid id, CancellationToken cancel)
     {
         var sql = $"SELECT LEFT(body, {CoreTables.MaxAppearanceText}) FROM appearance_text WHERE id = @id";
-        return feed.Has(CoreTables.AppearanceText)
-            ? await database.ReadAsync(c => c.QueryFirstOrDefault<string>(sql, new { id = Ids.Bytes(id) }), cancel)
-            : null;
+        return await database.ReadAsync(c => c.QueryFirstOrDefault<string>(sql, new { id = Ids.Bytes(id) }), cancel);
     }
 }

@@ -15,12 +15,6 @@ public sealed record EntrySettings(bool MembersOnly, string Contact, string Sign
     /// <summary>The maximum length of each text in characters. A decision holds 400.</summary>
     public const int MaxText = 200;
 
-    /// <summary>The first schema step whose releases enforce <see cref="MembersOnly"/>.</summary>
-    public const int Step = EntryKinds.MembersOnlyStep;
-
-    /// <summary>The kind of the <see cref="Writes.NewRestriction"/> for <see cref="MembersOnly"/>.</summary>
-    public const string Restriction = Node.Tables.RestrictionKind.MembersOnly;
-
     public const string MembersOnlyProperty = EntryKinds.MembersOnly;
 
     public const string ConfirmProperty = EntryKinds.Confirm;

@@ -21,9 +21,10 @@ public interface IWriteState
     /// one.</summary>
     int SchemaStep => 1;
 
-    /// <summary>As <see cref="SchemaStep"/>, but from the last time when writes were allowed. So a write that has begun loses no rows when
-    /// the daemon falls silent.</summary>
-    int LastSchemaStep => SchemaStep;
+    /// <summary>The last schema step that all members had run when writes were last allowed, at least <see cref="BoardSchema.Floor"/>.
+    /// Nothing may be written that needs a later one. It stays when the daemon falls silent, so a write that has begun loses no
+    /// rows.</summary>
+    int LastSchemaStep => BoardSchema.Floor;
 
     /// <summary>No member is down or on the other side of a partition, as far as the daemon knows.</summary>
     bool ReachesAll => false;

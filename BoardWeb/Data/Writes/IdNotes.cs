@@ -4,7 +4,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Data.Writes;
 
 /// <summary>Rows that say what the time in an id does not (docs/internals/ids.md). They are read marks of an account that does not exist.
-/// So they can be written during an upgrade, and earlier releases never ask for them.</summary>
+/// </summary>
 public static class IdNotes
 {
     public static readonly Guid Account = new("00000000-0000-7000-8000-636c6f636b73");

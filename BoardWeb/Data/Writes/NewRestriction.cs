@@ -20,8 +20,6 @@ public sealed record NewRestriction(Guid Id, string Kind) : NewRow(Id, CoreTable
         Clocks = RestrictionKind.Clocks,
         ProgramAccess = RestrictionKind.ProgramAccess;
 
-    public override int SchemaStep => RestrictionKind.StepOf(Kind);
-
     /// <summary>The row for a transaction that restricts, and that is also allowed during an upgrade. None while a member lacks the
     /// step.</summary>
     /// <param name="kind">Null if nothing is restricted.</param>

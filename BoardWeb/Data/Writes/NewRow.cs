@@ -1,4 +1,5 @@
 using System.Globalization;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Writes;
@@ -27,8 +28,8 @@ public record NewRow
     public bool IsImported => this is ImportedRow;
 
     /// <summary>The schema step that all members need before the row is written.</summary>
-    public virtual int SchemaStep =>
-        Table == CoreTables.Decision && this["property"] is Erasure.Property ? Erasure.StepOf((string)this["value"]!) : Table.Step;
+    public int SchemaStep =>
+        Table == CoreTables.Decision && DecisionKinds.Of((string)this["property"]!) is { } kind ? kind.Step : Table.Step;
 
     /// <summary>The size in the network packet at most, in bytes. A character has up to three, and escaping can double bytes.</summary>
     public int Size => 100 + Values.Sum(v => 20 + (3 * (v as string)?.Length ?? 2 * (v as byte[])?.Length ?? 0));

@@ -21,9 +21,6 @@ public sealed record Write(Func<Func<Guid>, IReadOnlyList<NewRow>> Rows, UniqueV
     /// <summary>Stored rows from this id on do not count, so the new ones need not follow them.</summary>
     public Guid Below { get; init; } = ValidId.Last;
 
-    /// <summary>The rows say what earlier releases already show, so these may ignore them.</summary>
-    public bool Repeats { get; init; }
-
     /// <summary>A write without rows waits until other nodes have all that this node has. A request that finds its change made needs it,
     /// because the copies of the first request can still be pending.</summary>
     public static Write Nothing { get; } = new(_ => []);

@@ -101,6 +101,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>The number of transactions committed through this node since its start.</summary>
     public long Commits => Interlocked.Read(ref _commits);
 
+    /// <inheritdoc cref="IWriteState.Closed"/>
+    public string? Closed => _gate.Closed;
+
     /// <inheritdoc cref="IWriteState.HidesPrivatePlaces"/>
     public bool HidesPrivatePlaces => _gate.HidesPrivatePlaces;
 
@@ -266,13 +269,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     private void MakeRows(Pending pending)
     {
         pending.MakeRows(_ids);
-        pending.Acts = AllHave(CoreTables.Act.Step) ? ActRecording.Of(pending.Write.Actor, pending.Rows) : [];
+        pending.Acts = ActRecording.Of(pending.Write.Actor, pending.Rows);
         if (pending.Rows.Any(row => !row.IsImported && row.Id > ValidId.Last))
             throw new NodeBusyException(T["ClockAtEnd"]);
-        if (pending.Rows.FirstOrDefault(row => !AllHave(row.SchemaStep)) is { } early)
-            throw new NodeBusyException(
-                early is NewRestriction { Kind: NewRestriction.Clocks } ? T["ClockNeedsUpgrade"] : T["NeedsUpgrade"]
-            );
+        if (pending.Rows.Any(row => !AllHave(row.SchemaStep)))
+            throw new NodeBusyException(T["NeedsUpgrade"]);
     }
 
     /// <summary>Gives later ids to the writes that would not outrank stored rows, and removes those that fail. Posts need no
@@ -772,9 +773,6 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             _ids = rows.ConvertAll(row => row.Id);
             if (rows.Exists(r => r.IsImported) && !rows.Exists(r => r is NewImportNote))
                 rows.Add(new NewImportNote(ids.Next(), Guid.Empty));
-            // Releases that do not know this kind of erasure would bring the content back.
-            if (rows.Exists(r => r is not NewRestriction && r.SchemaStep > r.Table.Step))
-                rows.Add(new NewRestriction(ids.Next(), NewRestriction.Erasures));
             if (IsAhead)
                 rows.AddRange([.. NotesOn(rows, ids)]);
             (Rows, Size) = (rows, rows.Sum(r => r.Size));
@@ -784,8 +782,6 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         {
             foreach (var row in rows.Where(row => row.Id > Floor && IdNotes.Dated.Contains(row.Table)))
                 yield return IdNotes.Date(ids.Next(), row.Id, ids.Next());
-            if (Uuid7.TimeOf(Floor) > Uuid7.TimeOf(Made) + ValidId.FormerMaxAhead && !WriteOrder.IsPost(rows) && !write.Repeats)
-                yield return new NewRestriction(ids.Next(), NewRestriction.Clocks);
         }
 
         public void Succeed(string position, AckResult copies) =>

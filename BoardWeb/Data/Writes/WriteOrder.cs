@@ -29,7 +29,7 @@ internal static class WriteOrder
         .SelectMany(pair => new[] { pair, (One: pair.Other, Other: pair.One) })
         .ToLookup(pair => pair.One, pair => pair.Other);
 
-    /// <summary>A new post replaces nothing, so it needs no query, and no release is a reason to refuse it.</summary>
+    /// <summary>A new post replaces nothing, so it needs no query.</summary>
     public static bool IsPost(IEnumerable<NewRow> rows) => rows.Any(row => row.Table == CoreTables.Post && !row.IsImported);
 
     /// <summary>The rows with the same <see cref="Table.Key"/>, and those of other keys with which readers compare the new ones.</summary>

@@ -64,7 +64,7 @@ public sealed class GroupDirectory(BoardDatabase database, ChangeFeed feed) : IP
     public async Task ResetAsync(CancellationToken cancel)
     {
         var imported = await CountImportedAsync(cancel);
-        var rows = feed.Has(CoreTables.GroupMember) ? await ReadMembersAsync("TRUE", cancel) : [];
+        var rows = await ReadMembersAsync("TRUE", cancel);
         var groups = await database.ReadAsync(ReadGroups, cancel);
         Known.SetMembers(rows);
         Known.SetGroups(groups);
@@ -87,10 +87,8 @@ public sealed class GroupDirectory(BoardDatabase database, ChangeFeed feed) : IP
             ),
         ];
 
-    private async Task<long> CountImportedAsync(CancellationToken cancel) =>
-        feed.Has(CoreTables.GroupMember)
-            ? await database.ReadAsync(c => c.ExecuteScalar<long>($"SELECT COUNT(*) FROM group_member WHERE {IsImported}"), cancel)
-            : 0;
+    private Task<long> CountImportedAsync(CancellationToken cancel) =>
+        database.ReadAsync(c => c.ExecuteScalar<long>($"SELECT COUNT(*) FROM group_member WHERE {IsImported}"), cancel);
 
     private async Task<List<Membership>> ReadMembersAsync(string which, CancellationToken cancel)
     {

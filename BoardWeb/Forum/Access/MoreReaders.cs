@@ -280,7 +280,7 @@ public sealed class MoreReaders(
     private Task<bool> HasRowsAfterAsync(Guid topic, Guid since, CancellationToken cancel)
     {
         var queries =
-            from table in feed.Followed.Where(feed.Has)
+            from table in feed.FollowedHere
             where table.Place is { Kind: PlaceKind.Topic or PlaceKind.Post } && table != CoreTables.Report
             where table is not { Place.Kind: PlaceKind.Topic, Owner: null } // figures that the board writes
             let rows = table.Place.Kind == PlaceKind.Topic

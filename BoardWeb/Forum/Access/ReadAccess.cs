@@ -50,7 +50,7 @@ public sealed class ReadAccess(
     public async Task<TopicSql> SqlAsync(Viewer viewer, CancellationToken cancel)
     {
         var table = await directory.DecidedAsync(cancel);
-        return new(viewer, table.ChannelsClosedTo(viewer), feed.Has(CoreTables.Participant)) { Merged = table.MergedHiddenFrom(viewer) };
+        return new(viewer, table.ChannelsClosedTo(viewer)) { Merged = table.MergedHiddenFrom(viewer) };
     }
 
     /// <summary>The participants of a private conversation; empty for other topics.</summary>

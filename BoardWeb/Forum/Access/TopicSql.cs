@@ -8,8 +8,7 @@ namespace Connect.BoardWeb.Forum.Access;
 /// <summary><see cref="AccessRule.OfTopic(Viewer, Topics.TopicEntry, ChannelAudience)"/> in SQL, for lists that the database pages.
 /// <see cref="ReadAccess.SqlAsync"/> creates it. If the reader has an account, the query needs it as <c>@me</c>.</summary>
 /// <param name="closed">The channels that the reader cannot see.</param>
-/// <param name="hasConversations">False if the server has no table of participants yet.</param>
-public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasConversations)
+public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed)
 {
     private static readonly string WhileReported = $" AND {ReportedConversations.Counts("part")}";
 
@@ -120,13 +119,11 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
         Folding.Decision("seen.id", DecisionProperty.Channel, "IF(LENGTH(d.value) IN (32, 36), UNHEX(REPLACE(d.value, '-', '')), NULL)");
 
     private string TakesPart =>
-        hasConversations
-            ? $"""
-                EXISTS (SELECT 1 FROM participant part WHERE part.topic_id = seen.id AND part.present
-                  AND part.account_id IN ({(viewer.Participant is null ? "NULL" : "@me")}, {AsModerator})
-                  AND {RowOrder.Participants.IsLatest("part")}{(viewer.IsModerator ? WhileReported : "")})
-                """
-            : "FALSE";
+        $"""
+            EXISTS (SELECT 1 FROM participant part WHERE part.topic_id = seen.id AND part.present
+              AND part.account_id IN ({(viewer.Participant is null ? "NULL" : "@me")}, {AsModerator})
+              AND {RowOrder.Participants.IsLatest("part")}{(viewer.IsModerator ? WhileReported : "")})
+            """;
 
     private string AsModerator => viewer.IsModerator ? $"X'{Conversations.Moderators:N}'" : "NULL";
 

@@ -8,10 +8,6 @@ namespace Connect.BoardWeb.Forum.Moves;
 /// <param name="AddsReaders">The target of a move had readers that its source did not have.</param>
 public readonly record struct ReadersMark(Audience Readers, bool AddsReaders = false)
 {
-    /// <summary>The schema step that all members need before marks and their revisions are written. Earlier releases would list these
-    /// revisions as restorations.</summary>
-    public const int Step = 19;
-
     /// <summary>Stored ids have these numbers, and those of <see cref="Audience"/> in the bits below.</summary>
     private const int Adds = 4,
         End = 8;

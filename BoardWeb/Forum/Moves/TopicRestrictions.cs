@@ -28,19 +28,13 @@ public sealed record TopicRestriction(Audience Readers, IReadOnlyList<Guid> Move
 }
 
 /// <summary>Makes a restriction of a topic or a channel hold for the posts that another node moves away without seeing it.</summary>
-public sealed class TopicRestrictions(
-    BoardDatabase database,
-    TopicDirectory directory,
-    ChannelReader channels,
-    WriteBatcher writes,
-    Uuid7 ids
-)
+public sealed class TopicRestrictions(BoardDatabase database, TopicDirectory directory, ChannelReader channels, Uuid7 ids)
 {
     /// <summary>The restriction that a new decision on anything is.</summary>
     public async Task<TopicRestriction> OfAsync(Guid subject, string property, string value, CancellationToken cancel)
     {
         var isOfChannel = property == DecisionProperty.ChannelAudience;
-        if (value.Length == 0 || !writes.AllHave(ReadersMark.Step) || !(isOfChannel || directory.Known.Contains(subject)))
+        if (value.Length == 0 || !(isOfChannel || directory.Known.Contains(subject)))
             return TopicRestriction.None;
         var readers = property switch
         {

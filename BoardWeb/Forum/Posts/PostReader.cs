@@ -208,7 +208,7 @@ public sealed class PostReader(
     /// <summary>What arrived in a topic after these watermarks, by origin and id; at most <see cref="MaxMissed"/> and one.</summary>
     public async Task<List<ArrivedPost>> BeyondAsync(Guid topic, Watermarks marks, Viewer viewer, CancellationToken cancel)
     {
-        var missed = new MissedRows(feed.Followed.Where(feed.Has), topic, marks, viewer) { Last = dates.Horizon };
+        var missed = new MissedRows(feed.FollowedHere, topic, marks, viewer) { Last = dates.Horizon };
         return await ArrivedAsync(await database.ReadAsync(c => missed.Read(c, MaxMissed + 1), cancel), viewer, cancel);
     }
 
@@ -221,16 +221,13 @@ public sealed class PostReader(
 
     /// <summary>The id that a reply must follow if a wrong clock made its topic or the post that it answers; else the empty id, without a
     /// query. Other posts from a wrong clock are left behind, so that the topic gets right times again.</summary>
-    /// <param name="staysValid">A member would ignore a reply that is far ahead.</param>
-    public async Task<Guid> FloorOfReplyAsync(Guid topic, Guid? inReplyTo, bool staysValid, CancellationToken cancel)
+    public async Task<Guid> FloorOfReplyAsync(Guid topic, Guid? inReplyTo, CancellationToken cancel)
     {
         var now = ids.Next();
         if (topic < now && !(inReplyTo > now))
             return Guid.Empty;
-        var former = Uuid7.LowestAt(Uuid7.TimeOf(now) + ValidId.FormerMaxAhead);
-        var last = staysValid && topic < former ? former : ValidId.Last;
         var sql = $"SELECT {RowOrder.Latest("id")} FROM post WHERE topic_id = @topic AND id < @last";
-        var range = new { topic = Ids.Bytes(topic), last = Ids.Bytes(last) };
+        var range = new { topic = Ids.Bytes(topic), last = Ids.Bytes(ValidId.Last) };
         var highest = Ids.OrNull(await database.ReadAsync(c => c.ExecuteScalar<byte[]?>(sql, range), cancel));
         return highest > topic ? highest.Value : topic;
     }

@@ -35,7 +35,7 @@ internal sealed record TopicEntries(List<TopicEntry> Topics, ChannelEntries Chan
 }
 
 /// <summary>Reads the current state of topics for a <see cref="TopicTable"/>. Topics that have not arrived are left out.</summary>
-internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDates dates)
+internal sealed class TopicEntryReader(GroupTable groups, RowDates dates)
 {
     /// <summary>The decisions that a <see cref="TopicEntry"/> depends on.</summary>
     public static readonly string[] Properties =
@@ -187,9 +187,9 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
     }
 
     /// <summary>The accounts that take part in these private conversations.</summary>
-    private ILookup<Guid, Guid> Participants(DbConnection connection, IReadOnlyCollection<byte[]> topics) =>
+    private static ILookup<Guid, Guid> Participants(DbConnection connection, IReadOnlyCollection<byte[]> topics) =>
         (
-            topics.Count == 0 || !feed.Has(CoreTables.Participant)
+            topics.Count == 0
                 ? []
                 : connection.Query<(byte[] Topic, byte[] Account)>(
                     $"""

@@ -100,17 +100,14 @@ public sealed class TopicRenewal(BoardDatabase database, ChangeFeed feed, TopicD
     }
 
     /// <summary>The topics with a row that can take readers away, and those of the latest posts. The latest change is first.</summary>
-    private List<Guid> Urgent(DbConnection connection)
+    private static List<Guid> Urgent(DbConnection connection)
     {
-        var left = feed.Has(CoreTables.Participant)
-            ? $"UNION ALL SELECT topic_id, id FROM participant WHERE NOT present OR account_id = X'{Conversations.Moderators:N}'"
-            : "";
         var topics = connection.Query<byte[]>(
             $"""
             SELECT topic_id FROM (
               (SELECT topic_id, id FROM post ORDER BY id DESC LIMIT {UrgentPosts})
               UNION ALL SELECT t.id, d.id FROM decision d STRAIGHT_JOIN topic t ON t.id = d.subject_id WHERE d.property IN @Properties
-              {left}
+              UNION ALL SELECT topic_id, id FROM participant WHERE NOT present OR account_id = X'{Conversations.Moderators:N}'
             ) changes GROUP BY topic_id ORDER BY MAX(id) DESC
             """,
             new { TopicEntryReader.Properties }

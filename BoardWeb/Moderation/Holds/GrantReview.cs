@@ -72,7 +72,7 @@ public sealed class GrantReview(
                 return;
             using var acting = Actor.OfJob(Act.Holding).Begin();
             var version = feed.Versions.Now;
-            while (acts.Exist && await ExamineAsync(cancel))
+            while (await ExamineAsync(cancel))
                 await feed.LatestAsync(cancel);
             await held.DiscardReplacedAsync(cancel);
             reported.Count = await acts.CountWaitingAsync(cancel);

@@ -48,7 +48,7 @@ public sealed class MemberDirectory(
 
     private volatile bool _isLongRead;
 
-    private DateTimeOffset? VisitsUpTo => feed.Has(CoreTables.LastVisit) ? Uuid7.TimeOf(Uuid7.Horizon(time.GetUtcNow())) : null;
+    private DateTimeOffset VisitsUpTo => Uuid7.TimeOf(Uuid7.Horizon(time.GetUtcNow()));
 
     /// <summary>The members after <see cref="ChangeFeed.CurrentAsync"/>.</summary>
     public async Task<MemberTable> CurrentAsync(CancellationToken cancel)

@@ -24,8 +24,6 @@ public sealed class AccountTwoFactorModel(
     /// <summary>Null if it is off.</summary>
     public SecondFactor? Factor { get; private set; }
 
-    public bool IsAvailable => factors.IsAvailable;
-
     /// <summary>The secret that is offered to the user's app.</summary>
     public string Secret { get; private set; } = OneTimeCodes.NewSecret();
 

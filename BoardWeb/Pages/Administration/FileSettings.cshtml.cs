@@ -140,9 +140,6 @@ public sealed class FileSettingsModel(
 
     private async Task<IActionResult> SaveAsync(Change[] changes, CancellationToken cancel)
     {
-        // Earlier releases would ignore the limits.
-        if (changes.Length > 0 && writes.WhyNotWritable(CoreTables.Upload.Step) is { } why)
-            throw new NodeBusyException(why);
         var result = await decisions.DecideAsync(User, null, changes);
         await settings.ReadAsync(cancel);
         return Written(Address, result, changes.Length == 0 ? null : Confirmation.SettingsSaved);

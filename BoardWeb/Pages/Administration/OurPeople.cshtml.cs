@@ -100,7 +100,7 @@ public sealed class OurPeopleModel(
             return signIn;
         Typed = typed with { Group = null };
         var (rule, fault) = Typed.Read(Providers);
-        if ((fault ?? writes.WhyNotWritable(ProviderKinds.Step)) is { } why)
+        if ((fault ?? writes.Closed) is { } why)
             return Invalid(why);
         ToTry = rule;
         return Page();

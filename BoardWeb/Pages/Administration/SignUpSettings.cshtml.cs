@@ -13,8 +13,7 @@ namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Who can sign up, what they are asked, and the limits for new members. For administrators.</summary>
 [Needs(nameof(Right.ChangeSettings))]
-public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWriter decisions, WriteBatcher writes, NodeSettings node)
-    : SettingsPage
+public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWriter decisions, NodeSettings node) : SettingsPage
 {
     /// <summary>The question that a form is about; null for a new one.</summary>
     [BindProperty]
@@ -38,7 +37,7 @@ public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWr
         Change[] kept =
             Current.AdmitsStrangers && SignUp == Current.SignUp ? [ChangeOf(DecisionProperty.BoardSignUp, Current.SignUp.ToString())] : [];
         return ModelState.IsValid
-            ? await SaveAsync([.. ChangesTo(Wanted), .. kept, .. EntryEndpoints.ChangesOf(Current.Entry, Wanted.Entry, writes)], cancel)
+            ? await SaveAsync([.. ChangesTo(Wanted), .. kept, .. EntryEndpoints.ChangesOf(Current.Entry, Wanted.Entry)], cancel)
             : FormWithErrors();
     }
 

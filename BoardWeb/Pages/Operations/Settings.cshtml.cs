@@ -22,8 +22,7 @@ public sealed class SettingsModel(
     DecisionWriter decisions,
     BoardRules boardRules,
     AppearanceEditing appearance,
-    BoardTextFiles files,
-    WriteBatcher writes
+    BoardTextFiles files
 ) : SettingsPage
 {
     /// <summary>How much of a text its row shows, in characters.</summary>
@@ -107,7 +106,7 @@ public sealed class SettingsModel(
             return Refused(Refusal.Invalid(nameof(Logo), lookFault));
         // The question sends the form again without its logo, so everything else is saved first.
         var question = AllowMoreReaders ? null : MoreReaders.Of(ReadersOf(before), ReadersOf(entry), T["MoreReadersOfBoard"]);
-        var ofEntry = EntryEndpoints.ChangesOf(before, question is null ? entry : entry with { MembersOnly = true }, writes);
+        var ofEntry = EntryEndpoints.ChangesOf(before, question is null ? entry : entry with { MembersOnly = true });
         var wanted = Wanted with
         {
             Name = Sent(nameof(Name)) is null ? Current.Name : name,

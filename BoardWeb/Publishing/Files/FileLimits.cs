@@ -6,8 +6,7 @@ namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Which files people can upload at the moment. Sizes are in bytes.</summary>
 /// <param name="OfStore">The largest content of the store.</param>
-/// <param name="IsUpgraded">All members can read large files and the types that came with them.</param>
-public sealed record FileLimits(FileChoices Chosen, long OfStore, bool IsUpgraded)
+public sealed record FileLimits(FileChoices Chosen, long OfStore)
 {
     /// <summary>So much of a long file decides its type. 64 KiB.</summary>
     public const int BeginningBytes = 64 << 10;
@@ -22,7 +21,7 @@ public sealed record FileLimits(FileChoices Chosen, long OfStore, bool IsUpgrade
     private static readonly string[] TextTypes = ["text/", "message/", "xml", "json", "script", "tex", "rtf", "x-sh"];
 
     /// <summary>Of a file that is no picture.</summary>
-    public long Largest => Math.Min(IsUpgraded ? OfStore : FileRules.MaxBytes, ChosenLargest);
+    public long Largest => Math.Min(OfStore, ChosenLargest);
 
     public long LargestPicture => Math.Min(FileRules.MaxPictureBytes, ChosenLargest);
 
@@ -40,7 +39,7 @@ public sealed record FileLimits(FileChoices Chosen, long OfStore, bool IsUpgrade
             List<string> others =
             [
                 .. Enum.GetValues<FileGroup>().Where(group => group != FileGroup.Pictures && Allows(group)).Select(TypesOf),
-                .. IsUpgraded ? Chosen.Endings.Select(ending => $".{ending}") : [],
+                .. Chosen.Endings.Select(ending => $".{ending}"),
             ];
             List<string> all = [];
             if (Allows(FileGroup.Pictures))
@@ -81,7 +80,7 @@ public sealed record FileLimits(FileChoices Chosen, long OfStore, bool IsUpgrade
     public FileKind? KindOf(string? name, FileKind? found, ReadOnlySpan<byte> beginning = default) =>
         found switch
         {
-            _ when IsUpgraded && OrdinaryFile.Is(name, found, beginning) => FileKind.Other,
+            _ when OrdinaryFile.Is(name, found, beginning) => FileKind.Other,
             null or { IsPicture: false, IsPlayed: false } when IsListed(name) => FileKind.Other,
             { HasBoxes: true } when FileKind.M4a.Endings.Contains(EndingOf(name)) => FileKind.M4a, // recorders use the brands of video
             _ => found,
@@ -95,7 +94,7 @@ public sealed record FileLimits(FileChoices Chosen, long OfStore, bool IsUpgrade
             return FileKind.Jpeg;
         if (FileKind.IsSoundName($"file.{ending}"))
             return FileKind.Mp3;
-        if (IsUpgraded && OrdinaryFile.Named(name) is not null)
+        if (OrdinaryFile.Named(name) is not null)
             return FileKind.Other;
         var known = FileKind.All.FirstOrDefault(kind => kind != FileKind.Other && kind.Endings.Contains(ending));
         var canBeText =
@@ -110,25 +109,19 @@ public sealed record FileLimits(FileChoices Chosen, long OfStore, bool IsUpgrade
     {
         if (size <= 0)
             return UploadResult.Refused(422, T["FileEmpty"]);
-        if (kind is { IsPlayed: true } && !IsUpgraded)
-            return UploadResult.Refused(415, T["Upload.TypeNeedsUpgrade"]);
         if (kind is null || !(GroupOf(kind) is { } group ? Allows(group) : IsListed(name) || AllowsOrdinary(name)))
             return UploadResult.Refused(415, T["FileKindRefused", InWords]);
         if (kind.IsPicture)
             return size > LargestPicture ? UploadResult.Refused(413, T["Upload.PictureTooLarge", LargestPicture >> 20]) : null;
-        if (size <= Largest)
-            return null;
-        var waits = !IsUpgraded && size <= Math.Min(OfStore, ChosenLargest);
-        return UploadResult.Refused(413, waits ? T["Upload.SizeNeedsUpgrade", Largest >> 20] : T["FileTooLarge", Largest >> 20]);
+        return size > Largest ? UploadResult.Refused(413, T["FileTooLarge", Largest >> 20]) : null;
     }
 
     private static string EndingOf(string? name) => Path.GetExtension(name ?? "").TrimStart('.').ToLowerInvariant();
 
-    private bool Allows(FileGroup group) =>
-        !Chosen.Refused.Contains(group) && (IsUpgraded || group is FileGroup.Pictures or FileGroup.Documents);
+    private bool Allows(FileGroup group) => !Chosen.Refused.Contains(group);
 
     private bool AllowsOrdinary(string? name) =>
-        IsUpgraded && OrdinaryFile.Named(name) is { } format && Allows(format.IsSound ? FileGroup.Sound : FileGroup.Documents);
+        OrdinaryFile.Named(name) is { } format && Allows(format.IsSound ? FileGroup.Sound : FileGroup.Documents);
 
-    private bool IsListed(string? name) => IsUpgraded && Chosen.Endings.Contains(EndingOf(name));
+    private bool IsListed(string? name) => Chosen.Endings.Contains(EndingOf(name));
 }

@@ -101,7 +101,7 @@ public sealed class FileMentions(BoardDatabase database, ChangeFeed feed) : IPro
     private async Task<Search> SearchAsync(Guid unread, Search? earlier)
     {
         var hints = earlier?.All ?? [];
-        foreach (var table in Searched.Where(feed.Has))
+        foreach (var table in Searched)
             for (byte[]? after = Ids.Bytes(unread); after is not null && hints.Count < MaxHints; )
             {
                 (var texts, after) = await database.ReadAsync(c => Texts(c, table, after));

@@ -24,7 +24,7 @@ public sealed record FilePlaces(bool IsOfBoard, IReadOnlyList<Guid> Showing, IRe
 }
 
 /// <summary>Reads the <see cref="FilePlaces"/> from the texts themselves. The rows of <c>file_use</c> only say where to look.</summary>
-public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, FileMentions mentions)
+public sealed class FilePlaceReader(BoardDatabase database, FileMentions mentions)
 {
     /// <summary>The maximum number of places and of posts of one file. The latest ones count.</summary>
     private const int MaxPlaces = 500;
@@ -73,7 +73,7 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
     private Guid? StandIn(DbConnection connection, StoredFile file)
     {
         const string IsNew = $"SELECT COUNT(*) FROM file_use WHERE file_id = @file AND {NewFileUse.IsOfUpload}";
-        if (feed.Has(CoreTables.FileUse) && connection.ExecuteScalar<bool>(IsNew, Parameters(file, [])))
+        if (connection.ExecuteScalar<bool>(IsNew, Parameters(file, [])))
             return null;
         if (mentions.TextsWith(file)?.ToList() is not { } texts)
             return null;
@@ -120,8 +120,6 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
 
     private List<(Guid Id, Guid Place)> Uses(DbConnection connection, StoredFile file)
     {
-        if (!feed.Has(CoreTables.FileUse))
-            return [];
         var uses = connection.Query<(byte[] Id, byte[] Place)>(
             $"""
             SELECT id, topic_id FROM file_use FORCE INDEX (by_file)
@@ -141,9 +139,8 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
         var ranges = near.Select(Uuid7.TimeOf)
             .Select(at => $"id BETWEEN 0x{Uuid7.LowestAt(at - SameTime):N} AND 0x{Uuid7.LowestAt(at + SameTime):N}");
         var isNear = $"({string.Join(" OR ", ranges)}) AND author_id = @owner AND body LIKE @link";
-        var isRecorded = feed.Has(CoreTables.FileUse)
-            ? "EXISTS (SELECT 1 FROM file_use u WHERE u.file_id = @file AND u.author_id = @owner AND u.topic_id = p.topic_id)"
-            : "FALSE";
+        const string IsRecorded =
+            "EXISTS (SELECT 1 FROM file_use u WHERE u.file_id = @file AND u.author_id = @owner AND u.topic_id = p.topic_id)";
         var found = connection.QueryOnce<byte[]>(
             $"""
             SELECT p.id FROM (
@@ -154,7 +151,7 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
             WHERE @owner = IF(p.body LIKE @link, p.author_id, (
               SELECT r.author_id FROM post_revision r FORCE INDEX (by_post)
               WHERE r.post_id = p.id AND r.kind = '{RevisionKind.Edit}' AND r.body LIKE @link ORDER BY r.id LIMIT 1))
-              AND (NOT {PostRevisions.IsCopy("p.id")} OR p.body NOT LIKE @link OR {isRecorded})
+              AND (NOT {PostRevisions.IsCopy("p.id")} OR p.body NOT LIKE @link OR {IsRecorded})
             ORDER BY p.id DESC LIMIT {MaxPlaces}
             """,
             Parameters(file, mentions.PostsWith(file).TakeLast(MaxPlaces).DefaultIfEmpty())

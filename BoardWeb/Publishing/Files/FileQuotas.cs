@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Knows the current <see cref="FileLimits"/>, and keeps people within their quotas, as far as this node knows their files.
 /// </summary>
-public sealed class FileQuotas(BoardSettingsReader settings, ContentStores stores, WriteBatcher writes, FileSpace space) : IDisposable
+public sealed class FileQuotas(BoardSettingsReader settings, ContentStores stores, FileSpace space) : IDisposable
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
@@ -19,7 +19,7 @@ public sealed class FileQuotas(BoardSettingsReader settings, ContentStores store
 
     public FileLimits Limits => LimitsIn(stores.Current);
 
-    public FileLimits LimitsIn(IContentStore store) => new(settings.Current.Files, store.MaxBytes, writes.AllHave(CoreTables.Upload.Step));
+    public FileLimits LimitsIn(IContentStore store) => new(settings.Current.Files, store.MaxBytes);
 
     /// <summary>The refusal if so many further bytes exceed a quota; else null.</summary>
     /// <param name="isBegun">The bytes are those of an open upload, for which only finished files count.</param>

@@ -12,7 +12,7 @@ using Dapper;
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Reads the details of files. <see cref="VisibleFiles"/> decides who can see them.</summary>
-public sealed class FileReader(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, MergedAccounts merged)
+public sealed class FileReader(BoardDatabase database, DecisionReader decisions, MergedAccounts merged)
 {
     public const int PageSize = 50;
 
@@ -54,14 +54,10 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
         (SELECT t.id FROM file t WHERE f.width = 0 AND {IsTwin} AND {Folding.Ever("t.id", Erasure.Property)} ORDER BY t.id LIMIT 1)
         """;
 
-    private bool CanHaveTwins => feed.Has(CoreTables.UploadEnd);
-
-    private string IsPrivate => feed.Has(CoreTables.FileUse) ? MayBePrivate : "FALSE";
-
-    private string Columns =>
+    private static string Columns =>
         $"SELECT {Fields}, {Has("f.content_id", "f.size")} AND {Has("f.shown_id", "f.shown_size")} AS is_complete, "
-        + $"{(CanHaveTwins ? ErasedTwin : "NULL")} AS erased_twin, {(feed.Has(CoreTables.FileUse) ? IsUnsent : "FALSE")} AS is_unsent, "
-        + $"{IsPrivate} AS is_private FROM file f LEFT JOIN account a ON a.id = f.author_id";
+        + $"{ErasedTwin} AS erased_twin, {IsUnsent} AS is_unsent, "
+        + $"{MayBePrivate} AS is_private FROM file f LEFT JOIN account a ON a.id = f.author_id";
 
     /// <summary>The files with these ids that exist on this node, also those that the user cannot see.</summary>
     public Task<List<StoredFile>> FindAsync(IReadOnlyCollection<Guid> wanted, CancellationToken cancel) =>
@@ -75,7 +71,7 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
     /// <summary>The further files with the contents of these ones. Erase them together.</summary>
     public async Task<List<StoredFile>> TwinsAsync(IReadOnlyCollection<Guid> of, CancellationToken cancel)
     {
-        if (of.Count == 0 || !CanHaveTwins)
+        if (of.Count == 0)
             return [];
         const string Sql = $"SELECT t.id FROM file f JOIN file t ON {IsTwin} WHERE f.id IN @ids";
         var twins = await database.ReadAsync(c => c.Query<byte[]>(Sql, new { ids = of.Select(Ids.Bytes) }).AsList(), cancel);
@@ -89,7 +85,7 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
                 Views(
                     c,
                     c.Query(
-                        $"{Columns} WHERE f.author_id IN @all AND (f.author_id IN @proven OR NOT {IsPrivate}) "
+                        $"{Columns} WHERE f.author_id IN @all AND (f.author_id IN @proven OR NOT {MayBePrivate}) "
                             + (before is null ? "" : "AND f.id < @before ")
                             + $"AND {IsListedFor(user)} "
                             + $"ORDER BY f.id DESC LIMIT {limit}",
@@ -141,9 +137,9 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
             );
 
     /// <summary>A condition for the files <c>f</c> of the user's account.</summary>
-    private string IsListedFor(ClaimsPrincipal user)
+    private static string IsListedFor(ClaimsPrincipal user)
     {
-        if (!Identity.MayBeDelegated(user) || !feed.Has(CoreTables.FileUse))
+        if (!Identity.MayBeDelegated(user))
             return "TRUE";
         return $"({TokenUploads.Include} OR NOT {WasInConversation} AND NOT {(Identity.IsLimited(user) ? IsUnsent : "FALSE")})";
     }
@@ -166,12 +162,9 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
 
     /// <summary>A condition: this node has all parts of a content, or it has been in the bucket. Parts arrive before the row that brings
     /// a content back.</summary>
-    private string Has(string content, string size) =>
-        (
-            feed.Has(CoreTables.ContentPlace)
-                ? $"(EXISTS (SELECT 1 FROM content_place m WHERE m.content_id = {content} AND m.object_key <> '') OR "
-                : "("
-        ) + $"(SELECT COUNT(DISTINCT p.number) FROM file_part p WHERE p.content_id = {content}) = CEIL({size} / {FileRules.PartBytes}e0))";
+    private static string Has(string content, string size) =>
+        $"(EXISTS (SELECT 1 FROM content_place m WHERE m.content_id = {content} AND m.object_key <> '') OR "
+        + $"(SELECT COUNT(DISTINCT p.number) FROM file_part p WHERE p.content_id = {content}) = CEIL({size} / {FileRules.PartBytes}e0))";
 
     private StoredFile View(dynamic row, IReadOnlyDictionary<Guid, SubjectState> states)
     {

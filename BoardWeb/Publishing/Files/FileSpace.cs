@@ -26,7 +26,7 @@ public sealed record LargeFile(Guid Id, Guid Content, string? Name, string Type,
 
 /// <summary>Says what uses the space for files. Deleted files count until they are erased. Files of conversations are only in the
 /// sums of the board.</summary>
-public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvider time)
+public sealed class FileSpace(BoardDatabase database, TimeProvider time)
 {
     /// <summary>The length of the lists of people and of files.</summary>
     public const int Listed = 20;
@@ -49,15 +49,13 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
     /// <summary>The bytes of a person's files of the last 24 hours, of all their files, and of their open uploads.</summary>
     public Task<(long Today, long Total, long Open)> UsedByAsync(Guid author, CancellationToken cancel)
     {
-        var open = feed.Has(CoreTables.UploadEnd)
-            ? $"""
-                (SELECT CAST(COALESCE(SUM(u.size), 0) AS SIGNED) FROM upload u WHERE u.author_id = @author AND u.id >= @since AND {IsOpen}
-                  AND NOT EXISTS (SELECT 1 FROM upload_end e WHERE e.content_id = u.content_id))
-                """
-            : "CAST(0 AS SIGNED)";
+        const string Open = $"""
+            (SELECT CAST(COALESCE(SUM(u.size), 0) AS SIGNED) FROM upload u WHERE u.author_id = @author AND u.id >= @since AND {IsOpen}
+              AND NOT EXISTS (SELECT 1 FROM upload_end e WHERE e.content_id = u.content_id))
+            """;
         var sql = $"""
             SELECT (SELECT {Bytes} FROM file f WHERE f.author_id = @author AND f.id >= @since) AS today,
-              (SELECT {Bytes} FROM file f WHERE f.author_id = @author AND {IsKept}) AS total, {open} AS begun
+              (SELECT {Bytes} FROM file f WHERE f.author_id = @author AND {IsKept}) AS total, {Open} AS begun
             """;
         var values = new { author = Ids.Bytes(author), since = Since(Day) };
         return database.ReadAsync(c => c.QuerySingle<(long Today, long Total, long Open)>(sql, values), cancel);
@@ -65,9 +63,7 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
 
     public Task<List<SpaceOfType>> ByTypeAsync(CancellationToken cancel)
     {
-        var isInBucket = feed.Has(CoreTables.ContentPlace)
-            ? $"EXISTS (SELECT 1 FROM {ContentPlaces.InBucket} AND m.content_id = f.content_id)"
-            : "FALSE";
+        var isInBucket = $"EXISTS (SELECT 1 FROM {ContentPlaces.InBucket} AND m.content_id = f.content_id)";
         var sql = $"""
             SELECT s.type, s.in_bucket, COUNT(*) AS files, CAST(SUM(s.bytes) AS SIGNED) AS bytes FROM (
               SELECT f.type, CAST({isInBucket} AS SIGNED) AS in_bucket, f.size + f.shown_size AS bytes FROM file f WHERE {IsKept}
@@ -85,10 +81,9 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
     /// <summary>The people who use the most, without their unsent files and those in conversations.</summary>
     public Task<List<SpaceOfPerson>> ByPersonAsync(CancellationToken cancel)
     {
-        var isPrivate = feed.Has(CoreTables.FileUse) ? FileReader.MayBePrivate : "FALSE";
         var sql = $"""
             SELECT s.author_id, {NameQueries.Shown("a")} AS author, s.files, s.bytes FROM (
-              SELECT f.author_id, COUNT(*) AS files, {Bytes} AS bytes FROM file f WHERE {IsKept} AND NOT {isPrivate}
+              SELECT f.author_id, COUNT(*) AS files, {Bytes} AS bytes FROM file f WHERE {IsKept} AND NOT {FileReader.MayBePrivate}
               GROUP BY f.author_id ORDER BY bytes DESC, f.author_id LIMIT {Listed}
             ) s LEFT JOIN account a ON a.id = s.author_id ORDER BY s.bytes DESC, s.author_id
             """;
@@ -104,8 +99,6 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
     /// <summary>The uploads that were neither finished nor have expired, with the size that they would have.</summary>
     public async Task<SpaceUse> UnfinishedAsync(CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.Upload))
-            return default;
         const string Sql = $"SELECT COUNT(*), CAST(COALESCE(SUM(u.size), 0) AS SIGNED) FROM upload u WHERE u.id >= @since AND {IsOpen}";
         var (files, bytes) = await database.ReadAsync(c => c.QuerySingle<(long, long)>(Sql, new { since = Since(2 * Day) }), cancel);
         return new(files, bytes);
@@ -122,10 +115,8 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
     public Task<LargeFile?> FindAsync(Guid content, CancellationToken cancel) =>
         database.ReadAsync(c => Largest(c, "f.content_id = @id", content).FirstOrDefault(), cancel);
 
-    private List<LargeFile> Largest(DbConnection connection, string which, Guid id)
+    private static List<LargeFile> Largest(DbConnection connection, string which, Guid id)
     {
-        if (!feed.Has(CoreTables.FileUse))
-            return [];
         var sql = $"""
             SELECT s.id, s.content_id, IF(s.is_unused, NULL, s.name) AS name, s.type, s.bytes, s.author_id,
               {NameQueries.Shown("a")} AS author FROM (

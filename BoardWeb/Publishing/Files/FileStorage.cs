@@ -215,8 +215,8 @@ public sealed class FileStorage(
             new(next =>
             {
                 var file = new NewFile(next(), author, clean, kept.Type, hash, whole, shown);
-                // Without this row, earlier releases show the file to everybody. That is right for avatars.
-                NewRow[] use = writes.HidesPrivatePlaces && square is null ? [NewFileUse.OfUpload(next(), file.Id, author)] : [];
+                // Without this row, the file counts as one of a release that showed it to everybody. That is right for avatars.
+                NewRow[] use = square is null ? [NewFileUse.OfUpload(next(), file.Id, author)] : [];
                 return [file, .. use, .. open.OfType<OpenContent>().Select(content => content.PlaceRow(next()))];
             })
         );

@@ -22,7 +22,6 @@ public sealed class OpenUploads(
     FileReader files,
     WriteBatcher writes,
     BoardDatabase database,
-    ChangeFeed feed,
     Uuid7 ids
 )
 {
@@ -81,8 +80,7 @@ public sealed class OpenUploads(
         );
 
     public async Task<bool> HasEndedAsync(OpenUpload upload, CancellationToken cancel) =>
-        feed.Has(CoreTables.UploadEnd)
-        && await database.ReadAsync(
+        await database.ReadAsync(
             c => c.ExecuteScalar<long>("SELECT COUNT(*) FROM upload_end WHERE content_id = @id", new { id = Ids.Bytes(upload.Content.Id) }),
             cancel
         ) > 0;

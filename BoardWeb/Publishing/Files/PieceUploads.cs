@@ -56,7 +56,7 @@ public sealed class PieceUploads(
         var kind = limits.Guess(name);
         if (await WhyNotAsync(limits, user, name, kind, size, cancel) is { } refused)
             return new UploadStep.Ended(refused);
-        if (kind!.IsPicture || !limits.IsUpgraded)
+        if (kind!.IsPicture)
             return await quotas.WhyNotAsync(limits, user, 1, isBegun: false, cancel) is { } full ? new UploadStep.Ended(full) : OnlyWhole;
         var (upload, refusal) = await uploads.BeginAsync(user, size, cancel);
         return upload is null ? new UploadStep.Ended(refusal!) : Next(new(upload, name, 0, null, [], null), time.GetUtcNow() + Lifetime);

@@ -43,14 +43,13 @@ internal sealed class AttachedRows
         DbConnection connection,
         IReadOnlyList<PostView> posts,
         IEnumerable<Table> tables,
-        bool recordsFiles,
         bool takesAllReports,
         List<Guid>? reportedAt
     )
     {
         var files = posts.SelectMany(p => FileAddress.In(p.Body, NewFileUse.MaxFiles)).Distinct().Select(Ids.Bytes).ToList();
         var uses =
-            recordsFiles && files.Count > 0
+            files.Count > 0
                 ? connection.Query<(byte[] Author, byte[] File)>(
                     "SELECT DISTINCT author_id, file_id FROM file_use WHERE file_id IN @files AND topic_id = @topic",
                     new { files, topic = Ids.Bytes(posts[0].Topic) }
@@ -76,9 +75,7 @@ internal sealed class AttachedRows
             .Where(report => known is null || known.Contains(OriginOf(report)))
             .ToLookup(report => report.IdIn("post_id"));
         var isKept = $"post_id IN @of AND reason <> '' AND NOT {Folding.Ever("x.report_id", Erasure.Property)}";
-        _reportCopies = (
-            _reports.Count > 0 && tables.Contains(CoreTables.ReportCopy) ? Read(CoreTables.ReportCopy, isKept, ids) : []
-        ).ToLookup(copy => copy.IdIn("report_id"));
+        _reportCopies = (_reports.Count > 0 ? Read(CoreTables.ReportCopy, isKept, ids) : []).ToLookup(copy => copy.IdIn("report_id"));
 
         IEnumerable<NewRow> Read(Table table, string which, IEnumerable<Guid> of) =>
             connection

@@ -26,8 +26,7 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
     /// <summary>The channel, title and audience of a new topic.</summary>
     public required (Guid Channel, string Title, Audience Audience) NewTopic { get; init; }
 
-    /// <summary>Null to move and merge as earlier releases do.</summary>
-    public required ReadersMark? Readers { get; init; }
+    public required ReadersMark Readers { get; init; }
 
     /// <summary>If false, the reports that only moderators of the board get stay open at the old place. At the new one, the moderators of
     /// the channel would get them.</summary>
@@ -77,7 +76,7 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
             }
             // First, because earlier releases recognize a post that returns by a restoration directly after the deletion.
             rows.AddRange(OfKnowledge(next, post, place, family));
-            rows.Add(new NewPostRevision(Marked(next()), post.Id, by, RevisionKind.Delete, reason, place.ToString("N")));
+            rows.Add(new NewPostRevision(Readers.On(next()), post.Id, by, RevisionKind.Delete, reason, place.ToString("N")));
             rows.AddRange(attached.CopiesOf(post, new(Target, place, text, earlier is not null), next, by, reason));
         }
         rows.Add(new NewImportNote(next(), Target));
@@ -91,15 +90,13 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
     /// <summary>Sends readers of the old topic to the new place, as long as it has no posts (<see cref="MergedTopic"/>).</summary>
     public List<NewRow> OfMerge(Func<Guid> next)
     {
-        var (merged, hidden) = (Marked(next()), Readers is null ? next() : IdMarks.Derived(next()));
+        var (merged, hidden) = (Readers.On(next()), IdMarks.Derived(next()));
         return
         [
             new NewDecision(merged, from.Id, DecisionProperty.MergedInto, DecisionProperty.IdText(Target), by, reason),
             new NewDecision(hidden, from.Id, DecisionProperty.Hidden, DecisionProperty.Yes, by, reason),
         ];
     }
-
-    private Guid Marked(Guid id) => Readers?.On(id) ?? id;
 
     private IEnumerable<NewRow> OfTarget(Func<Guid> next, PostView opening)
     {
@@ -137,8 +134,6 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
         // The move ends the claims, but only a review ends the dispute.
         if (family.Review?.Value == Approval.Disputed)
             yield return new NewDecision(next(), place, DecisionProperty.Review, Approval.Disputed, by, "");
-        if (Readers is null)
-            yield break;
         if (family.Edit is { } edit && family.State.Edit?.Id == post.State.Edit?.Id)
             yield return PostFamily.Remark(next(), place, by, RevisionKind.Carry, edit.Id);
         foreach (var claim in family.IsHere ? family.Claims : [])

@@ -12,8 +12,8 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Publishing.Moves;
 
 /// <summary>
-/// Writes the <see cref="PostFamily.Corrections"/> of moved posts. Texts are hidden without them, but counts, lists, open pages and
-/// earlier releases know only a post's own rows. Families ignore these rows, so every node may write them.
+/// Writes the <see cref="PostFamily.Corrections"/> of moved posts. Texts are hidden without them, but counts, lists and open pages
+/// know only a post's own rows. Families ignore these rows, so every node may write them.
 /// </summary>
 public sealed class MoveSettlement(BoardDatabase database, WriteBatcher writes, RowDates dates, TimeProvider time) : IProjection
 {
@@ -77,13 +77,9 @@ public sealed class MoveSettlement(BoardDatabase database, WriteBatcher writes, 
 
     private async Task CorrectAsync(PostFamily family)
     {
-        // Earlier releases would show a disputed post to its author, like a note.
-        var restricts = family.State.Review?.Value == Approval.Disputed ? NewRestriction.StaffNotes : null;
         if (family.CorrectedAfter(time.GetUtcNow().AddHours(-1), dates) >= MaxPerHour)
             _changed[family.Id] = true;
         else
-            await writes.WriteAsync(
-                new(next => [.. family.Corrections(next), .. NewRestriction.Of(writes, next, restricts)]) { After = family.State.Newest }
-            );
+            await writes.WriteAsync(new(next => [.. family.Corrections(next)]) { After = family.State.Newest });
     }
 }

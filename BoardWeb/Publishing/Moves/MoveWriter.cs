@@ -43,10 +43,7 @@ public sealed class MoveWriter(BoardDatabase database, WriteBatcher writes, Chan
             var families = await database.ReadAsync(c => PostFamilies.Of(c, some.Select(post => post.Id)), cancel);
             var earlier = families.Values.SelectMany(family => family.Posts).Where(post => post.Topic == move.Target);
             var reportedAt = move.TakesOnlyReturningReports ? earlier.Select(post => post.Id).ToList() : null;
-            var attached = await database.ReadAsync(
-                c => new AttachedRows(c, some, Writable, writes.HidesPrivatePlaces, move.TakesAllReports, reportedAt),
-                cancel
-            );
+            var attached = await database.ReadAsync(c => new AttachedRows(c, some, Writable, move.TakesAllReports, reportedAt), cancel);
             last = await writes.WriteAsync(move.Of(some, families, attached));
         }
         return last;

@@ -9,11 +9,8 @@ namespace Connect.BoardWeb.Reading.Live;
 
 /// <summary>The texts with which a live stream continues. Watermarks name the latest rows of the whole board, also hidden ones. So readers
 /// get them encrypted, with a new salt each time: two texts do not tell whether a row was written between them.</summary>
-public sealed class StreamPositions(IDataProtectionProvider protection, IWriteState gate)
+public sealed class StreamPositions(IDataProtectionProvider protection)
 {
-    /// <summary>Members without this schema step read only plain watermarks.</summary>
-    private const int Step = 19;
-
     /// <summary>The number of pages whose texts are shared, about 500 bytes each.</summary>
     private const int MaxPages = 200;
 
@@ -23,18 +20,13 @@ public sealed class StreamPositions(IDataProtectionProvider protection, IWriteSt
 
     private readonly Cache<Guid, (string Text, long Made)> _ofPages = new(MaxPages);
 
-    /// <summary>Only if such a member is known. A node that has never accepted writes has no last step.</summary>
-    private bool IsPlain => Math.Max(gate.SchemaStep, gate.LastSchemaStep) is > 1 and < Step;
-
-    public string TextOf(Watermarks marks) => IsPlain ? marks.ToString() : _protector.Protect(marks.ToString());
+    public string TextOf(Watermarks marks) => _protector.Protect(marks.ToString());
 
     /// <summary>Encrypting is slow, so pages with the same last post share a text for a moment. An earlier position only repeats changes.
     /// When the text ends depends on the clock, never on hidden rows.</summary>
     /// <param name="began">A timestamp from before the page was read. A later text could skip a change that the page lacks.</param>
     public string TextOfPage(Watermarks marks, Guid lastPost, long began)
     {
-        if (IsPlain)
-            return marks.ToString();
         var isRecent = _ofPages.TryGet(lastPost, out var known) && Stopwatch.GetElapsedTime(known.Made) < SharedFor;
         if (isRecent && known.Made < began)
             return known.Text;

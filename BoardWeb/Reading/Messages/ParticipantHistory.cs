@@ -27,7 +27,7 @@ public sealed class ParticipantHistory(LatestRows rows, ChangeFeed feed)
     public async Task<List<Participation>> CurrentAsync(Guid topic, CancellationToken cancel)
     {
         await feed.CurrentAsync(cancel);
-        return feed.Has(CoreTables.Participant) ? (await OfAsync([topic], cancel))[topic] : [];
+        return (await OfAsync([topic], cancel))[topic];
     }
 
     /// <summary>As of the feed's last step.</summary>

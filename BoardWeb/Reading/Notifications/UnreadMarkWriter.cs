@@ -14,15 +14,12 @@ public sealed class UnreadMarkWriter(UnreadMarks marks, ReaderTopics reader, Top
 {
     /// <summary>False for an own post at the end, and in a muted topic, because these are never unread.</summary>
     public async Task<bool> CanMarkAsync(Guid account, PostView post, CancellationToken cancel) =>
-        writes.AllHave(CoreTables.UnreadMark.Step)
-        && (post.AuthorId != account || directory.Known.ListedEntryOf(post.Topic)?.Latest != dates.Of(post.Id))
+        (post.AuthorId != account || directory.Known.ListedEntryOf(post.Topic)?.Latest != dates.Of(post.Id))
         && (await reader.InOrderAsync(account, [new(post.Topic, post.Channel)], cancel))[0].Level != NotificationLevel.Mute;
 
     /// <summary>Makes a post and all later ones unread. Earlier posts that are unread stay so.</summary>
     public async Task<Outcome> MarkAsync(Guid account, PostView post, CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(CoreTables.UnreadMark.Step) is { } why)
-            return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
         var read = (await reader.InOrderAsync(account, [new(post.Topic, post.Channel)], cancel))[0].Mark;
         // The post is on the reader's screen, so a read mark for it can be on its way. That is why this is written in any case.
         var upTo = new[] { read, Before(dates.Of(post.Id)) }.Min();

@@ -54,8 +54,6 @@ public sealed class UnreadMarks(BoardDatabase database, LatestRows rows, ChangeF
 
     public async Task ResetAsync(CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.UnreadMark))
-            return;
         foreach (var account in await database.ReadAsync(c => c.Query<byte[]>("SELECT DISTINCT account_id FROM unread_mark"), cancel))
             _readers[Ids.Of(account)] = true;
     }

@@ -17,7 +17,6 @@ public sealed class ContentStores(
     DatabaseStore rows,
     BucketStore bucket,
     BoardDatabase database,
-    ChangeFeed feed,
     WriteBatcher writes,
     NodeSettings settings
 )
@@ -29,8 +28,7 @@ public sealed class ContentStores(
         """;
 
     /// <summary>The store for new contents.</summary>
-    public IContentStore Current =>
-        settings.Files is { IsSetUp: true, Store: FileStoreName.S3 } && writes.AllHave(CoreTables.ContentPlace.Step) ? bucket : rows;
+    public IContentStore Current => settings.Files is { IsSetUp: true, Store: FileStoreName.S3 } ? bucket : rows;
 
     /// <param name="key">That of an object; empty for the database.</param>
     public IContentStore Of(string key) => key.Length == 0 ? rows : bucket;
@@ -39,7 +37,7 @@ public sealed class ContentStores(
     /// <param name="author">Whose quota it uses; null for nobody's.</param>
     public async Task<OpenContent> BeginAsync(IContentStore store, Guid content, long size, Guid? author, CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(CoreTables.Upload.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         var open = await store.BeginAsync(content, size, cancel);
         await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.Upload, [content, author, size, open.Key, open.Upload])]));
@@ -47,7 +45,7 @@ public sealed class ContentStores(
     }
 
     /// <summary>Saves a whole content from a stream in the <see cref="Current"/> store.</summary>
-    /// <returns>What needs a <see cref="OpenContent.PlaceRow"/>; null if nothing does, as in earlier releases.</returns>
+    /// <returns>What needs a <see cref="OpenContent.PlaceRow"/>; null if nothing does.</returns>
     public async Task<OpenContent?> PutAsync(Guid content, long size, Stream bytes, CancellationToken cancel)
     {
         var store = Current;
@@ -122,8 +120,6 @@ public sealed class ContentStores(
     }
 
     /// <summary>Where a content can be, the latest place first. After two moves have crossed, only an earlier place has it.</summary>
-    private async Task<List<string>> KeysOfAsync(Guid content, CancellationToken cancel) =>
-        feed.Has(CoreTables.RemovedObject)
-            ? await database.ReadAsync(c => c.Query<string>(Copies, new { id = Ids.Bytes(content) }).Append("").ToList(), cancel)
-            : [""];
+    private Task<List<string>> KeysOfAsync(Guid content, CancellationToken cancel) =>
+        database.ReadAsync(c => c.Query<string>(Copies, new { id = Ids.Bytes(content) }).Append("").ToList(), cancel);
 }

@@ -123,11 +123,11 @@ public sealed class DatabaseStore(BoardDatabase database, ChangeFeed feed, Write
             .ToDictionary(part => part.Number, part => part.Bytes);
 
     /// <summary>Without the parts that a daemon is about to drop.</summary>
-    private HashSet<int> NumbersOf(DbConnection connection, Guid content, int first, int end) =>
+    private static HashSet<int> NumbersOf(DbConnection connection, Guid content, int first, int end) =>
         [
             .. connection.Query<int>(
                 "SELECT number FROM file_part p WHERE content_id = @content AND number >= @first AND number < @end AND "
-                    + (feed.Has(CoreTables.ContentPlace) ? ContentPlaces.Keeps("p") : "TRUE"),
+                    + ContentPlaces.Keeps("p"),
                 new
                 {
                     content = Ids.Bytes(content),
@@ -137,9 +137,8 @@ public sealed class DatabaseStore(BoardDatabase database, ChangeFeed feed, Write
             ),
         ];
 
-    private Guid LastDropped(DbConnection connection, Guid content) =>
-        feed.Has(CoreTables.ContentPlace)
-        && connection.ExecuteScalar<byte[]?>(
+    private static Guid LastDropped(DbConnection connection, Guid content) =>
+        connection.ExecuteScalar<byte[]?>(
             $"SELECT MAX(last_part) FROM content_place WHERE content_id = @content AND {ValidId.Is("last_part")}",
             new { content = Ids.Bytes(content) }
         )
