@@ -110,19 +110,6 @@ public sealed class ConditionalWriteTests(MariaDbStage ring, MySqlStage mysql)
         await JsonAsync(PutAsync(http, 3, "If-Match", "*"));
     }
 
-    [Fact, Trait("Run", "all")]
-    public async Task During_an_upgrade_conditions_are_checked_on_one_node_and_no_new_table_is_written()
-    {
-        var token = await CreateAsync(ring);
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: ParentTable.Declaration.Step - 1);
-        await node.ReadyAsync();
-        using var http = node.Client(token);
-        var revision = (Guid)(await JsonAsync(PutAsync(http, 0, "If-None-Match", "*"), 201))["revision"]!;
-        await JsonAsync(PutAsync(http, 0, "If-None-Match", "*"), 412);
-        await JsonAsync(http.DeleteAsync(Counter));
-        Assert.Equal(0, await ring.SqlAsync(c => c.ExecuteScalar<int>($"SELECT COUNT(*) FROM document_parent WHERE id = 0x{revision:N}")));
-    }
-
     [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task The_last_change_of_the_losing_side_is_a_conflict_on_all_nodes_until_it_is_resolved(string engine)

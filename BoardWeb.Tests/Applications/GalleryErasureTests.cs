@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Features.Drawings;
-using Connect.BoardWeb.Features.Galleries;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Tests.Applications.Drawings;
 using Connect.BoardWeb.Tests.Stage;
@@ -68,16 +67,11 @@ public sealed class GalleryErasureTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task During_an_upgrade_files_stay_and_deleting_all_pictures_erases_them_later()
+    public async Task Deleting_all_pictures_erases_a_file_that_an_earlier_release_has_left()
     {
         using var gallery = await CreateAsync(ring, "gallery");
         var file = await AddAsync(gallery, "cat");
-        await using (var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: PictureErasure.Step - 1))
-        {
-            await node.ReadyAsync();
-            using var early = node.Client(ring.Token);
-            await JsonAsync(gallery.UploadAsync(early, "cat", Photo()));
-        }
+        await gallery.CopyAsync(await AddAsync(gallery, "dog"), "cat");
         await gallery.AssertErasedAsync(false, file);
         using var admin = await gallery.AdministratorAsync();
         await admin.GoAsync("/ops/delete-pictures");

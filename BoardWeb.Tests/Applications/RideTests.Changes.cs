@@ -178,12 +178,10 @@ public sealed partial class RideTests
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task During_an_upgrade_only_edits_that_the_earlier_release_reads_correctly_are_saved()
+    public async Task An_edit_stores_the_whole_offer()
     {
         using var channel = await CreateAsync(ring, "rides");
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: 17);
-        await node.ReadyAsync();
-        using var driver = node.Client(ring.Token, retries: false);
+        using var driver = ring.A.Client(ring.Token, retries: false);
         var ride = await OfferAsync(channel, "A", "B", $"{Day}T08:00", 3);
         await JsonAsync(channel.Member.PutAsync($"{ride}/seat", null));
         await JsonAsync(driver.PatchAsJsonAsync(ride, new RideChanges(To: "C", Seats: 2)));
@@ -192,9 +190,6 @@ public sealed partial class RideTests
             c.QuerySingle<string>(Latest, new { all = Ride.CollectionOf(channel.Id), id = ride.Split('/')[^1] })
         );
         Assert.Equal("""{"from":"A","to":"C","seats":2,"note":""}""", stored);
-        await JsonAsync(driver.PatchAsJsonAsync(ride, new RideChanges(Departure: $"{Day}T09:00")), 503);
-        await JsonAsync(channel.Member.DeleteAsync($"{ride}/seat"));
-        await JsonAsync(driver.PatchAsJsonAsync(ride, new RideChanges(Seats: 1)), 503);
     }
 
     private static string RidesOf(TestChannel channel) => $"/api/v1/channels/{channel.Slug}/rides";

@@ -1,13 +1,7 @@
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Polls;
-using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Tables;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
@@ -52,36 +46,6 @@ public sealed class AddedAnewTests(MariaDbStage mariaDb, MySqlStage mysql)
         await ada.RefusedAsync(404, $"GET {address}");
     }
 
-    [Theory, InlineData("event"), InlineData("poll")]
-    public async Task During_an_upgrade_nothing_is_added_anew_over_earlier_answers(string part)
-    {
-        await using var node = await BoardNode.StartAsync(mariaDb.Server, "n3", schemaStep: 22);
-        await node.ReadyAsync();
-        using var ann = await TestAccount.NewAsync(mariaDb, node);
-        var (_, post) = await ann.TopicAsync("general", "Tea");
-        var (address, answer) = ($"posts/{post}/{part}", part == "event" ? "answer" : "vote");
-        object plan = part == "event" ? new { startsAt = DateTimeOffset.UtcNow.AddDays(9) } : new PollBody("Tea?", ["Yes", "No"]);
-        await ann.CallAsync($"PUT {address}", plan);
-        await ann.CallAsync($"DELETE {address}");
-        await ann.CallAsync($"PUT {address}", plan);
-        var shown = await ann.CallAsync($"GET {address}");
-        object body = part == "event" ? new { answer = "going" } : new { choices = new[] { $"{shown["choices"]![0]!["id"]}" } };
-        await ann.CallAsync($"PUT {address}/{answer}", body);
-        await ann.CallAsync($"DELETE {address}");
-
-        using var once = node.Client(
-            await node.OwnTokenAsync((await node.Service<AccountReader>().NamedAsync(ann.Name, Cancel))[0], unlimited: true),
-            retries: false
-        );
-        var refused = await TestChannel.JsonAsync(once.PutAsJsonAsync($"/api/v1/{address}", plan, Cancel), 503);
-        Assert.Contains("earlier answers", refused.ToJsonString(), StringComparison.Ordinal);
-
-        node.Daemon.SchemaStep = 23;
-        await Wait.UntilAsync(() => Task.FromResult(node.Service<WriteBatcher>().AllHave(23)), "all nodes are upgraded");
-        await ann.CallAsync($"PUT {address}", plan);
-        Assert.Empty(await ann.ListAsync($"{address}/{answer}s", "name"));
-    }
-
     [Theory]
     [InlineData("MariaDB", "event")]
     [InlineData("MariaDB", "poll")]
@@ -100,8 +64,6 @@ public sealed class AddedAnewTests(MariaDbStage mariaDb, MySqlStage mysql)
         await AnswerAsync(ben);
 
         await AddAnewAsync(mona, Plan("Bonn"));
-        var used = await stage.A.Service<BoardDatabase>().ReadAsync(RestrictionKind.UsedOn);
-        Assert.Contains(RestrictionKind.Rounds, RestrictionKind.Loss(used, 22));
         await IdeaTests.RewindAsync(ada, mona);
         Assert.Equal([ben.Name], await NamesAsync());
 

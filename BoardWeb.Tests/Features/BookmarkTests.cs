@@ -6,7 +6,6 @@ using Connect.BoardWeb.Features.Bookmarks;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 using Xunit;
 
@@ -156,20 +155,6 @@ public sealed class BookmarkTests(MariaDbStage ring, MySqlStage mysql)
         using var given = ring.A.Client((string)(await AdminAsync(ring, "POST", "tokens", new { account = ann.Account.Name }))["token"]!);
         Assert.DoesNotContain($"{post}", await given.GetStringAsync("/api/v1/account/export"));
         Assert.Equal(HttpStatusCode.Forbidden, (await given.GetAsync("/api/v1/bookmarks")).StatusCode);
-    }
-
-    [Fact]
-    public async Task Bookmarks_are_written_only_when_every_member_has_their_table()
-    {
-        using var ann = await Person.NewAsync(ring);
-        var (_, post) = await PostAsync(ring);
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: CoreTables.Bookmark.Step - 1);
-        await node.ReadyAsync();
-        using var http = node.Client(ann.Api.DefaultRequestHeaders.Authorization!.Parameter, retries: false);
-        var answer = await http.PutAsync($"/api/v1/posts/{post}/bookmark", null);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
-        Assert.Contains("Upgrade them first", await answer.Content.ReadAsStringAsync());
-        Assert.Empty(await ann.PostsAsync());
     }
 
     private static async Task<(Guid Topic, Guid Post)> PostAsync(StageOn stage)

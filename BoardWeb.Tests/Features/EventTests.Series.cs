@@ -1,15 +1,9 @@
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Events;
 using Connect.BoardWeb.Publishing.Moves;
-using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Tables;
 using Dapper;
 using Xunit;
 
@@ -185,10 +179,6 @@ public sealed partial class EventTests
         Assert.Empty(await ben.ListAsync($"posts/{post}/event/answers?date={days[1]}", "name"));
         Assert.Equal([ben.Name], await ben.ListAsync($"posts/{post}/event/answers?date={days[1]}&cannot=true", "name"));
         Assert.Equal(["going"], await ben.ListAsync("events?mine=true", "answer"));
-        Assert.Contains(
-            RestrictionKind.Series,
-            RestrictionKind.Loss(await stage.A.Service<BoardDatabase>().ReadAsync(RestrictionKind.UsedOn), 23)
-        );
 
         await mona.CallAsync($"PUT posts/{post}/event/date", new { date = days[0], cancelled = true });
         await ann.CallAsync($"PUT posts/{post}/event/answer", new { answer = "maybe" });
@@ -258,29 +248,5 @@ public sealed partial class EventTests
         await ring.SqlAsync(c => c.Execute($"DELETE FROM bookmark WHERE post_id = 0x{post:N}"));
         Assert.Contains("bookmarks cannot be moved", refusal, StringComparison.Ordinal);
         Assert.Null((await ada.CallAsync($"GET posts/{post}"))["movedTo"]);
-    }
-
-    [Fact]
-    public async Task During_an_upgrade_nothing_repeats_and_nobody_says_cannot()
-    {
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: 23);
-        await node.ReadyAsync();
-        using var ann = await TestAccount.NewAsync(ring, node);
-        var (topic, post) = await ann.TopicAsync("general", "Tea");
-        var (address, weekly) = ($"posts/{post}/event", new { startsAt = Soon, repeats = "weekly" });
-        await ann.CallAsync($"PUT {address}", new { startsAt = Soon });
-        var account = (await node.Service<AccountReader>().NamedAsync(ann.Name, Cancel))[0];
-        using var once = node.Client(await node.OwnTokenAsync(account, unlimited: true), retries: false);
-
-        await TestChannel.JsonAsync(once.PutAsJsonAsync($"/api/v1/{address}", weekly, Cancel), 503);
-        await TestChannel.JsonAsync(once.PutAsJsonAsync($"/api/v1/{address}/answer", new { answer = "cannot" }, Cancel), 503);
-        Assert.Null((await ann.Browser.GoAsync($"/p/{post}/event/edit")).QuerySelector("#event-repeats"));
-        Assert.Equal(2, (await ann.Browser.GoAsync($"/t/{topic}")).QuerySelectorAll("event-card [data-answer]").Length);
-
-        node.Daemon.SchemaStep = 24;
-        await Wait.UntilAsync(() => Task.FromResult(node.Service<WriteBatcher>().AllHave(24)), "all nodes are upgraded");
-        await ann.CallAsync($"PUT {address}", weekly);
-        Assert.Equal(3, (await ann.Browser.GoAsync($"/t/{topic}")).QuerySelectorAll("event-card [data-answer]").Length);
-        await ann.CallAsync($"DELETE {address}");
     }
 }

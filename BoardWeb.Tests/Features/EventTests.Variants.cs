@@ -1,12 +1,7 @@
 using System.Globalization;
-using System.Net.Http.Json;
-using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Features.Events;
-using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Tables;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
@@ -184,8 +179,6 @@ public sealed partial class EventTests
         Assert.Equal(expected, await DatesAsync());
         Assert.Equal(days[1..], (await ann.CallAsync($"GET posts/{post}/event"))["event"]!["changedDates"]!.AsArray().Select(d => $"{d}"));
         await Wait.UntilAsync(async () => (await ann.ListAsync($"search?q={lake}", "topic")).Count > 0, "the search has the place");
-        var used = await stage.A.Service<BoardDatabase>().ReadAsync(RestrictionKind.UsedOn);
-        Assert.Contains(RestrictionKind.Variants, RestrictionKind.Loss(used, 27));
 
         await mona.Browser.GoAsync($"/p/{post}/event/edit");
         await mona.Browser.SendAsync("#event", ("EventScope", "date"), ("EventPlace", "Quay"));
@@ -220,25 +213,6 @@ public sealed partial class EventTests
             var start = ((DateTimeOffset)date["startsAt"]!).UtcDateTime;
             return $"+{(start - DateTime.Parse(day, CultureInfo.InvariantCulture)).Days} {start:HH} {date["place"]}";
         }
-    }
-
-    [Fact]
-    public async Task During_an_upgrade_a_series_can_change_but_no_single_date()
-    {
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: 28);
-        await node.ReadyAsync();
-        using var ann = await TestAccount.NewAsync(ring, node);
-        var (_, post) = await ann.TopicAsync("general", "Tea");
-        await ann.CallAsync($"PUT posts/{post}/event", new { startsAt = Soon, repeats = "weekly" });
-        var account = (await node.Service<AccountReader>().NamedAsync(ann.Name, Cancel))[0];
-        using var once = node.Client(await node.OwnTokenAsync(account, unlimited: true), retries: false);
-        var own = new { date = $"{Soon:yyyy-MM-dd}", place = "Lake" };
-
-        await TestChannel.JsonAsync(once.PutAsJsonAsync($"/api/v1/posts/{post}/event/date", own, Cancel), 503);
-
-        Assert.Null((await ann.Browser.GoAsync($"/p/{post}/event/edit")).QuerySelector("[name=EventScope], #dates .button"));
-        Assert.Contains("Shed", (await ann.Browser.SendAsync("#event", ("EventPlace", "Shed"))).QuerySelector("event-card")!.TextContent);
-        await ann.CallAsync($"DELETE posts/{post}/event");
     }
 
     [Fact]

@@ -1,9 +1,7 @@
-using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Features.Polls;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Tables;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
@@ -284,17 +282,5 @@ public sealed class PollTests(MariaDbStage ring, MySqlStage mysql)
         poll = poll with { Ids = [.. choices.Select(choice => (string)choice!["id"]!)] };
         var result = await poll.VoteAsync(ann.Api, [.. Enumerable.Range(0, most.Length)]);
         Assert.All(result["poll"]!["choices"]!.AsArray(), choice => Assert.Equal(1, (int)choice!["votes"]!));
-    }
-
-    [Fact]
-    public async Task Polls_are_written_only_when_every_member_has_their_tables()
-    {
-        using var ann = await SignedUp.OnAsync(ring.A);
-        var poll = await TestPoll.NewAsync(ring, ann);
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: CoreTables.Poll.Step - 1);
-        await node.ReadyAsync();
-        using var http = node.Client(ann.Api.DefaultRequestHeaders.Authorization!.Parameter, retries: false);
-        await poll.VoteAsync(http, [0], (int)HttpStatusCode.ServiceUnavailable);
-        Assert.Contains("Upgrade them first", $"{await poll.SaveAsync(http, new PollBody("Why?", ["So", "Not"]), 503)}");
     }
 }

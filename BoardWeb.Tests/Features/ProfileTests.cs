@@ -108,16 +108,4 @@ public sealed class ProfileTests(MariaDbStage ring, MySqlStage mysql)
         await JsonAsync(admin.PutAsJsonAsync($"/api/v1/accounts/{ann.Id}/ban", new { until = DateTimeOffset.UtcNow.AddDays(1) }));
         Assert.Equal("", (string?)(await JsonAsync(admin.GetAsync($"/api/v1/accounts/{ann.Id}")))["about"]);
     }
-
-    [Fact]
-    public async Task Names_change_and_accounts_close_only_when_all_members_are_upgraded()
-    {
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: 14);
-        await node.ReadyAsync();
-        using var ann = await SignedUp.OnAsync(node);
-        ann.Browser.MoveTo(node.Url);
-        using var api = node.Client(ann.Api.DefaultRequestHeaders.Authorization!.Parameter, retries: false);
-        await JsonAsync(api.PatchAsJsonAsync($"/api/v1/accounts/{ann.Id}", new { name = ann.Name + "x" }), 503);
-        await JsonAsync(api.PostAsJsonAsync($"/api/v1/accounts/{ann.Id}/close", new { name = ann.Name, posts = "erased" }), 503);
-    }
 }

@@ -2,14 +2,12 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Features.SharedPosts;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Tables;
 using Xunit;
 using static Connect.BoardWeb.Tests.Publishing.SimultaneousEditTests;
 
@@ -140,8 +138,6 @@ public sealed class SharedPostTests(MariaDbStage ring, MySqlStage mysql)
         Assert.DoesNotContain("Mrs Lee", await guest.GetStringAsync($"/p/{post}"));
         Assert.Contains("Mrs Lee", string.Concat(await ben.ListAsync($"posts/{post}/revisions", "body")));
         Assert.Null((await ben.CallAsync($"GET posts/{post}"))["editedBy"]);
-        var used = await ring.A.Service<BoardDatabase>().ReadAsync(RestrictionKind.UsedOn);
-        Assert.Contains(RestrictionKind.OwnEdits, RestrictionKind.Loss(used, 22));
     }
 
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

@@ -4,15 +4,12 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Drafts;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Tests.Access;
 using Connect.BoardWeb.Tests.Pages;
-using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Tables;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
@@ -261,24 +258,11 @@ public sealed class StaffNoteTests(AccessBoards boards) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_exported_note_is_imported_as_a_note_and_each_note_records_the_restriction()
+    public async Task An_exported_note_is_imported_as_a_note()
     {
-        var (writes, kinds) = (_board.Node.Service<WriteBatcher>(), new List<object?>());
-        writes.Written += Record;
-        try
-        {
-            var (lines, copy) = await ExportedCopyAsync(await NoteAsync(_topic, _word));
-            Assert.Equal(2, (int)(await _board.CallAsync("POST import", lines))["written"]!);
-            Assert.Equal("moderators", (string?)(await _board.CallAsync($"GET posts/{copy}"))["held"]!["state"]);
-        }
-        finally
-        {
-            writes.Written -= Record;
-        }
-        Assert.Equal([NewRestriction.StaffNotes, NewRestriction.StaffNotes], kinds);
-
-        void Record(IReadOnlyList<NewRow> rows) =>
-            kinds.AddRange(rows.Where(r => r.Table == CoreTables.Restriction).Select(r => r["kind"]));
+        var (lines, copy) = await ExportedCopyAsync(await NoteAsync(_topic, _word));
+        Assert.Equal(2, (int)(await _board.CallAsync("POST import", lines))["written"]!);
+        Assert.Equal("moderators", (string?)(await _board.CallAsync($"GET posts/{copy}"))["held"]!["state"]);
     }
 
     [Fact]
@@ -292,25 +276,6 @@ public sealed class StaffNoteTests(AccessBoards boards) : IAsyncLifetime
         Assert.Contains($"\"id\":\"{before}\"", export);
         Assert.NotEqual(Guid.Empty, during);
         Assert.DoesNotContain($"\"id\":\"{during}\"", export);
-    }
-
-    [Fact]
-    public async Task Notes_are_neither_written_nor_imported_while_a_member_has_an_earlier_release()
-    {
-        var (lines, copy) = await ExportedCopyAsync(await NoteAsync(_topic, "Earlier"));
-        await using var node = await BoardNode.StartAsync(_board.Server, "n3", schemaStep: 18);
-        await node.ReadyAsync();
-        using var http = node.Client(_board.Token, retries: false);
-        using var written = await http.PostAsJsonAsync($"/api/v1/topics/{_topic}/notes", new { body = _word });
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, written.StatusCode);
-        Assert.Contains("Upgrade them first", await written.Content.ReadAsStringAsync());
-        using var imported = await http.PostAsync("/api/v1/import", lines);
-        Assert.Equal(HttpStatusCode.Conflict, imported.StatusCode);
-        var posts = await _board.TextAsync($"GET topics/{_topic}/posts");
-        Assert.DoesNotContain(_word, posts);
-        Assert.DoesNotContain(copy, posts);
-        // A stream can continue on such a member.
-        Assert.Matches(@"data-after=""\d+\.[0-9a-f]{32}", await http.GetStringAsync($"/t/{_topic}"));
     }
 
     /// <summary>Types a reply and chooses a note instead. Returns the text in the form for the note.</summary>

@@ -237,31 +237,6 @@ public sealed class TagTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
-    [Trait("Run", "all")]
-    public async Task Tags_and_answers_are_written_only_when_every_member_has_their_tables()
-    {
-        using var ann = await Reader.NewAsync(ring);
-        var topic = await OpenAsync(ann, "general", _x);
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: 15);
-        await node.ReadyAsync();
-        using var http = node.Client(ring.Token, retries: false);
-        (string Method, string Path, string Body)[] calls =
-        [
-            ("POST", "channels/general/topics", """{"title":"A","body":"B","tags":["c"]}"""),
-            ("PUT", $"topics/{topic}/tags", """{"tags":[]}"""),
-            ("PATCH", $"tags/{_x}", """{"name":"other"}"""),
-            ("PUT", $"topics/{topic}/answer", $$"""{"post":"{{await ann.PostAsync(topic)}}"}"""),
-        ];
-        foreach (var (method, path, body) in calls)
-        {
-            var answer = await http.SendAsync(
-                new(new(method), $"/api/v1/{path}") { Content = new StringContent(body, null, "application/json") }
-            );
-            Assert.Contains("Upgrade them first", await answer.Content.ReadAsStringAsync());
-        }
-    }
-
-    [Fact]
     public async Task A_search_in_thousands_of_topics_finds_the_newest_posts_first()
     {
         var (older, newer) = (await ring.TopicAsync("One", _x), await ring.TopicAsync("Two", _x));

@@ -1,7 +1,5 @@
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Tables;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
@@ -30,6 +28,5 @@ public sealed class TimerTests(MariaDbStage ring)
         await ada.Browser.GoAsync($"/admin/rewind?person={mona.Id}&since=2020-01-01T00:00");
         await ada.Browser.SendAsync("#rewind");
         Assert.All((await ada.CallAsync($"GET topics/{topic}/timers")).AsObject(), timer => Assert.Null(timer.Value));
-        Assert.Contains("timers", RestrictionKind.Loss(await ring.A.Service<BoardDatabase>().ReadAsync(RestrictionKind.UsedOn), 21));
     }
 }

@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Views;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Pages;
@@ -113,19 +112,21 @@ public sealed class ViewTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
-    public async Task Views_wait_during_an_upgrade_and_what_a_round_leaves_is_saved_when_the_board_stops()
+    public async Task What_a_round_leaves_is_saved_when_the_board_stops()
     {
         var (topic, rare, popular) = (await ring.TopicAsync(), await ring.TopicAsync(), await ring.TopicAsync());
         await ImportAsync(ring, popular, (1, 100));
         var pace = new ViewPace(TimeSpan.FromDays(1), Rows: 1);
-        await using (var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: 21, services: s => s.AddSingleton(pace)))
+        await using (var node = await BoardNode.StartAsync(ring.Server, "n3", services: s => s.AddSingleton(pace)))
         {
             await node.ReadyAsync();
-            await node.ViewAsync(topic, 2);
-            await node.ViewAsync(rare);
+            await node.StepAsync();
+            foreach (var viewed in (Guid[])[topic, topic, rare])
+            {
+                using var visitor = node.Visitor();
+                await visitor.ViewAsync($"/t/{viewed}");
+            }
             Assert.Empty(await RowsAsync(topic));
-            node.Daemon.SchemaStep = 22;
-            await Wait.UntilAsync(() => Task.FromResult(node.Service<WriteBatcher>().AllHave(22)), "all nodes are upgraded");
             await node.ViewAsync(popular, 3);
             Assert.Equal([2], await RowsAsync(topic));
             Assert.Empty(await RowsAsync(rare));

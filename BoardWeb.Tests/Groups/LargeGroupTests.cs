@@ -98,21 +98,6 @@ public sealed class LargeGroupTests
         Assert.Contains("\"members\":301", await admin.ExpectAsync(200, $"GET groups/{stays.Group}"));
     }
 
-    [Fact, Trait("Run", "all")]
-    public async Task Groups_rights_and_subchannels_wait_until_all_nodes_know_them()
-    {
-        await using var server = await Server.StartAsync(Engine.MariaDB);
-        var token = await BoardNode.CreateRingAsync(server);
-        await using var node = await BoardNode.StartAsync(server, "n1", schemaStep: CoreTables.GroupMember.Step - 1);
-        await node.ReadyAsync();
-        using var admin = node.Client(token, retries: false);
-
-        await admin.ExpectAsync(503, "POST groups", "{'name':'crew'}");
-        await admin.ExpectAsync(503, "POST channels", "{'slug':'below','title':'Below','parent':'general'}");
-        await admin.ExpectAsync(503, "PATCH channels/general", "{'reply':{'audience':'moderators'}}");
-        await admin.ExpectAsync(200, "PATCH channels/general", "{'audience':'members'}");
-    }
-
     /// <summary>Somebody in a new group. It has a channel with a subchannel, and was mentioned there.</summary>
     private static async Task<(Person Person, Guid Group, string[] Pages)> MemberAsync(AccessBoard board)
     {

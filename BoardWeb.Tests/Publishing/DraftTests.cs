@@ -260,16 +260,6 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
         });
     }
 
-    [Fact]
-    public async Task Drafts_are_written_only_when_every_member_has_their_table()
-    {
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: DraftTable.Declaration.Step - 1);
-        await node.ReadyAsync();
-        var (drafts, me) = (node.Service<DraftStore>(), Guid.NewGuid());
-        await Assert.ThrowsAsync<NodeBusyException>(() => drafts.SaveAsync(me, Text("too early"), 0, default));
-        Assert.Null(await drafts.FindAsync(me, Place, default));
-    }
-
     [Theory]
     [InlineData("topic-")]
     [InlineData("topic-tea")]

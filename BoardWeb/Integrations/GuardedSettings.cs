@@ -35,9 +35,6 @@ public sealed class GuardedSettings(
     TimeProvider time
 ) : IDisposable
 {
-    /// <summary>Earlier releases would give a new authority the linked accounts of another one.</summary>
-    private const int Step = 20;
-
     /// <summary>Two requests must not spend the same code.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -48,7 +45,7 @@ public sealed class GuardedSettings(
     public async Task<GuardedResult> RunAsync(ClaimsPrincipal user, GuardedRequest request, CancellationToken cancel)
     {
         var needsCode = await NeedsCodeAsync(cancel);
-        if ((CodeFault(needsCode, request.Code) ?? writes.WhyNotWritable(Step)) is { } refusal)
+        if ((CodeFault(needsCode, request.Code) ?? writes.Closed) is { } refusal)
             return new(refusal);
         var (change, by) = (request.Change, OperatorName.OfAccount(user.Identity!.Name!, Identity.AccountOf(user)!.Value));
         var tried = await daemon.ChangeSettingsAsync(change with { DryRun = true }, by, cancel);

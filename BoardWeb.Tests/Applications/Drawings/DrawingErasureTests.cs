@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using Connect.BoardWeb.Features.Drawings;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Tables;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.Drawings.TestDrawing;
 using static Connect.BoardWeb.Tests.Applications.TestChannel;
@@ -44,13 +43,9 @@ public sealed class DrawingErasureTests(MariaDbStage ring)
     }
 
     [Fact]
-    public async Task An_administrator_erases_a_canvas_on_its_page_but_not_before_all_nodes_can()
+    public async Task An_administrator_erases_a_canvas_on_its_page()
     {
         using var canvas = await CanvasAsync(ring, waitSeconds: 0);
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: Erasure.StepOf(Erasure.Drawing) - 1);
-        await node.ReadyAsync();
-        using var early = node.Client(ring.Token, retries: false);
-        await JsonAsync(early.PostAsJsonAsync(canvas.Api + "/erase", Why), 503);
 
         using var admin = new PlainBrowser(ring.A.Url);
         await admin.SignInAsync("administrator", ring.Token);

@@ -5,13 +5,11 @@ using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Drawings;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Api;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.Drawings.TestDrawing;
@@ -281,24 +279,6 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
         List<Shape> shapes = [new(Line(), 0, 0), new(Line(), 50, 50)];
         string? FrameOf(List<Shape> all) => XElement.Parse(WhiteboardSvg.Of(all, none)).Attribute("viewBox")?.Value;
         Assert.Equal(FrameOf(shapes), FrameOf([.. shapes, new(Line(), 900_000, 0), new(Line(), -900_000, -900_000)]));
-    }
-
-    [Fact]
-    public async Task Nothing_is_drawn_before_all_nodes_have_the_table()
-    {
-        using var board = await WhiteboardAsync(ring);
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: CoreTables.DrawingEdit.Step - 1);
-        await node.ReadyAsync();
-        using var http = node.Client(ring.Token, retries: false);
-        Assert.NotNull(node.Service<WriteBatcher>().WhyNotWritable(CoreTables.DrawingEdit.Step));
-        await ApiContractTests.AssertProblemAsync(await board.EditAsync(http, Line()), 503);
-        var topic = new
-        {
-            title = "Too early",
-            body = "Draw here.",
-            drawing = new { kind = "whiteboard" },
-        };
-        await ApiContractTests.AssertProblemAsync(await http.PostAsJsonAsync("/api/v1/channels/general/topics", topic), 503);
     }
 
     private static async Task CreatedAsync(Task<HttpResponseMessage> request)

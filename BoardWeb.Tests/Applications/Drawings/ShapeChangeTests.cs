@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Connect.BoardWeb.Features.Drawings;
 using Connect.Node.Presence;
@@ -110,9 +109,8 @@ public sealed class ShapeChangeTests
     public void A_drawing_of_an_earlier_release_has_the_picture_that_it_had() =>
         Assert.Equal(EarlierDrawing.Svg, WhiteboardSvg.Of(Board(EarlierDrawing.Edits(Picture)).Shapes(), new Dictionary<string, string>()));
 
-    /// <summary>They ignore unknown members, but name a row with another <c>op</c> or a line break as damaged.</summary>
     [Fact]
-    public void Earlier_releases_accept_every_new_row_and_this_one_reads_it_back()
+    public void Every_edit_is_read_back_from_its_row()
     {
         var longest = string.Concat(Enumerable.Repeat("ü\n", DrawingEdit.MaxTextLength / 2));
         DrawingEdit[] edits =
@@ -135,15 +133,18 @@ public sealed class ShapeChangeTests
         ];
         foreach (var edit in edits)
         {
-            var row = JsonNode.Parse(edit.ToJson())!.AsObject();
             Assert.InRange(edit.ToJson().Length, 1, DrawingEdit.MaxLength);
             Assert.Equivalent(edit, DrawingEdit.Parse(edit.ToJson(), Format), strict: true);
-            foreach (var unknown in (string[])["edit", "label", "from", "to"])
-                row.Remove(unknown);
-            var older = DrawingEdit.Parse(row.ToJsonString(), Format)!;
-            Assert.Equal(edit.Op == EditOp.Change ? (EditOp.Move, "00000000") : (edit.Op, edit.Key), (older.Op, older.Key));
-            Assert.DoesNotContain('\n', older.Text ?? "");
         }
+    }
+
+    [Theory]
+    [InlineData("""{"op":"move","key":"00000000","points":[0,0],"edit":""")]
+    [InlineData("""{"op":"text","key":"leftshape","text":"a b","edit":""")]
+    public void An_old_row_is_read_without_its_placeholder(string placeholder)
+    {
+        foreach (var edit in (DrawingEdit[])[Text, Change(Left) with { Label = "a\nb" }])
+            Assert.Equivalent(edit, DrawingEdit.Parse(placeholder + edit.ToJson() + "}", Format), strict: true);
     }
 
     [Theory]

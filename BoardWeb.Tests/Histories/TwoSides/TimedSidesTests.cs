@@ -138,15 +138,10 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
 
         var lines = (await sides.A.TryAsync("GET export")).Body.Split('\n').Where(line => line.Contains(topic) || line.Contains(post));
         var content = new StringContent(string.Join('\n', lines), null, "application/jsonl");
-        var before = await RestrictionsAsync();
         await sides.B.Board.SendAsync(sides.Administrator, new(HttpMethod.Post, "/api/v1/import") { Content = content });
 
         foreach (var call in (string[])[$"GET posts/{post}/event", $"GET topics/{topic}/timers"])
             Assert.Equal($"{await sides.A.CallAsync(call)}", $"{await sides.B.CallAsync(call)}");
-        Assert.Equal(before + 2, await RestrictionsAsync());
-
-        async Task<int> RestrictionsAsync() =>
-            (await sides.B.Replica.AllAsync()).Count(row => row.Table == "restriction" && row["kind"].Contains("events"));
     }
 
     [Theory, InlineData(true), InlineData(false)]
@@ -177,7 +172,6 @@ public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : ICla
         await sides.ExchangeAsync();
 
         Assert.Contains("<event-card class=\"cancelled\"", await sides.A.ReadAsync(other, sides.Guest));
-        Assert.Contains(await sides.A.Replica.AllAsync(), row => row.Table == "restriction" && row["kind"].Contains("events"));
     }
 
     [Fact, Trait("Run", "all")]

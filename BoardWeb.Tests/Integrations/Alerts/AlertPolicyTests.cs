@@ -14,7 +14,7 @@ public sealed partial class AlertPolicyTests
 
     private readonly Dictionary<string, (SentAlerts Sent, AlertPolicy Problems, WarningPolicy Warnings)> _boards = [];
 
-    /// <summary>The table of sent alerts; null while it cannot be used, as during an upgrade.</summary>
+    /// <summary>The table of sent alerts; null while it cannot be used.</summary>
     private List<AlertNote>? _rows = [];
     private RingProblem[] _warnings = [];
     private DateTimeOffset _now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -25,7 +25,6 @@ public sealed class ReplacedIdTests(AccessBoards boards)
         using var reply = ann.Writer.Reply(second, "Monday.");
         await ann.SendAsync(reply);
         Assert.Equal([opening, post], (await ann.PostsAsync(topic)).Select(saved => saved.RepliesTo!.Value.Post));
-        // Nodes of earlier releases read only this.
         Assert.Equal(post, Incoming(reply).SecretInThread!.Subject);
     }
 

@@ -1,12 +1,10 @@
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Inviting;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Publishing.Erasing;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 using Microsoft.Extensions.DependencyInjection;
@@ -33,20 +31,9 @@ public sealed partial class ListInvitingTests
         await _owner.SendFormAsync((IHtmlFormElement)(await RowAsync(AddressOf("revoked"))).QuerySelector("form")!);
 
         Assert.Equal("endless expired orphan revoked used", await LeftAfterAsync(29));
-        await ReachAsync(Erasure.StepOf(Erasure.InvitedAddress) - 1);
-        try
-        {
-            Assert.Equal("endless expired orphan revoked used", await LeftAfterAsync(31));
-        }
-        finally
-        {
-            await ReachAsync(BoardSchema.Steps.Count);
-        }
         Assert.Equal("endless expired orphan used", await LeftAfterAsync(31));
         Assert.Equal("endless orphan used", await LeftAfterAsync(38));
         Assert.DoesNotContain(Erasure.InvitedAddress, await _board.TextAsync("GET decisions"));
-        var kinds = await _board.Node.Service<BoardDatabase>().ReadAsync(RestrictionKind.UsedOn);
-        Assert.Contains("erased addresses of unused invitations", RestrictionKind.Loss(kinds, 22));
 
         await _board.CallAsync($"POST accounts/{leaver.Id}/close", new { name = leaver.Name, posts = "anonymous" });
         Assert.Equal("endless used", await LeftAfterAsync(38));
@@ -82,12 +69,5 @@ public sealed partial class ListInvitingTests
             );
             return string.Join(' ', left);
         }
-    }
-
-    private Task ReachAsync(int step)
-    {
-        _board.Node.Daemon.SchemaStep = step;
-        var writes = _board.Node.Service<WriteBatcher>();
-        return Wait.UntilAsync(() => Task.FromResult(writes.AllHave(step) && !writes.AllHave(step + 1)), "the board knows the step");
     }
 }

@@ -2,7 +2,6 @@ using System.Globalization;
 using AngleSharp.Html.Parser;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Inbox;
@@ -118,7 +117,6 @@ public sealed class LetterTests(AccessBoards boards)
         {
             var paused = new PausedAddresses(
                 node.Service<BoardDatabase>(),
-                node.Service<ChangeFeed>(),
                 node.Service<WriteBatcher>(),
                 node.Service<AccountReader>(),
                 ids,

@@ -1,13 +1,11 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.BoardWeb.Tests.Integrations.Callbacks;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Local;
-using Connect.Node.Database;
 using Dapper;
 using Xunit;
 
@@ -98,18 +96,12 @@ public sealed partial class WebhookTests
         }
     }
 
-    /// <summary>Earlier releases read only the table <c>hook</c>, and check its URL before each request.</summary>
     [Fact]
-    public async Task A_limit_waits_for_the_upgrade_and_a_board_that_cannot_read_it_sends_nothing()
+    public async Task A_board_that_cannot_read_a_limit_sends_nothing()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
         var stage = await stages.BeginAsync();
-        await ReachAsync(21);
         var hook = await HookAsync(stage, receiver.Url, NewTopics);
-        using var admin = stage.A.Client(stage.Token, retries: false);
-        var early = await admin.PatchAsJsonAsync($"/api/v1/hooks/{hook}", new { channels = General });
-        await ReachAsync(BoardSchema.Steps.Count);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, early.StatusCode);
 
         await CallAsync(stage, $"PATCH hooks/{hook}", new { channels = General });
         await CallAsync(stage, $"PATCH hooks/{hook}", new { channels = Array.Empty<string>() });
@@ -125,12 +117,6 @@ public sealed partial class WebhookTests
             stage.SqlAsync(c =>
                 c.QueryFirst<(string, string)>($"SELECT url, events FROM hook WHERE hook_id = 0x{hook:N} ORDER BY id DESC")
             );
-
-        Task ReachAsync(int step)
-        {
-            stage.A.Daemon.SchemaStep = step;
-            return Wait.UntilAsync(() => Task.FromResult(stage.A.Service<IWriteState>().LastSchemaStep == step), "the board has the step");
-        }
     }
 
     [Theory]

@@ -110,6 +110,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>Why the tables of a schema step cannot be written, as a message for the user; null if they can.</summary>
     public string? WhyNotWritable(int step) => _gate.Closed ?? (AllHave(step) ? null : T["NeedsUpgrade"]);
 
+    /// <inheritdoc cref="IWriteState.Closed"/>
+    public string? Closed => _gate.Closed;
+
     /// <summary>The number of waiting writes.</summary>
     public int Queued => _queue.Reader.Count;
 

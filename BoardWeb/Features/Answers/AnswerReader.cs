@@ -69,7 +69,7 @@ public sealed class AnswerReader(BoardDatabase database, ChangeFeed feed, TopicD
     {
         var rows = changes.Where(c => c.Table == AnswerTable.Declaration).Select(c => (c.IdIn("topic_id"), c.IdIn("post_id"))).ToList();
         var imported = changes.Where(c => c.Table == CoreTables.ImportNote).Select(c => c.IdIn("topic_id")).ToHashSet();
-        if (imported.Count > 0 && feed.Has(AnswerTable.Declaration))
+        if (imported.Count > 0)
             rows.AddRange(await database.ReadAsync(c => AnswerTable.Marked(c, imported), cancel));
         foreach (var (topic, post) in rows)
         {
@@ -80,7 +80,7 @@ public sealed class AnswerReader(BoardDatabase database, ChangeFeed feed, TopicD
 
     public async Task ResetAsync(CancellationToken cancel)
     {
-        var rows = feed.Has(AnswerTable.Declaration) ? await database.ReadAsync(c => AnswerTable.Marked(c, null), cancel) : [];
+        var rows = await database.ReadAsync(c => AnswerTable.Marked(c, null), cancel);
         _marked = new(
             rows.Distinct().GroupBy(row => row.Topic, row => row.Post).ToDictionary(posts => posts.Key, posts => posts.ToArray())
         );

@@ -44,7 +44,7 @@ public sealed class AnswerWriter(
             return refusal;
         if (await locks.WhyTopicIsFixedAsync(topic, user, cancel) is { } locked)
             return Refusal.Forbidden(locked);
-        if (writes.WhyNotWritable(AnswerTable.Declaration.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         var post = id is { } wanted ? await posts.FindAsync(wanted, user, cancel) : null;
         var question = await QuestionAsync(topic.Id, cancel);

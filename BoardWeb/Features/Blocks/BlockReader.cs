@@ -73,9 +73,7 @@ public sealed class BlockReader(LatestRows rows, ChangeFeed feed, AccountReader 
         Math.Max(versions.Of(account, CoreTables.AccountBlock), versions.Of(DecisionProperty.Role, CoreTables.Decision));
 
     private ValueTask<Blocked> KnownAsync(Guid account, CancellationToken cancel) =>
-        feed.Has(CoreTables.AccountBlock)
-            ? _known.GetAsync(account, () => ReadAsync(account), cancel)
-            : new(new Blocked([], IgnoreList.Empty));
+        _known.GetAsync(account, () => ReadAsync(account), cancel);
 
     private async Task<Blocked> ReadAsync(Guid account)
     {

@@ -18,7 +18,7 @@ public sealed class BlockWriter(BlockReader reader, WriteBatcher writes, Account
     /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
     public async Task<Outcome> SetAsync(ClaimsPrincipal user, Guid person, bool blocked, CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(CoreTables.AccountBlock.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         var me = Identity.AccountOf(user)!.Value;
         var all = await reader.CurrentAsync(me, cancel);

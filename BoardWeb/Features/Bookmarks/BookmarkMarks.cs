@@ -42,5 +42,5 @@ public sealed class BookmarkMarks(BookmarkTable table, ChangeFeed feed) : IPostP
 
     /// <summary>The bookmarked posts, as of the last step of the feed. Writes of this node count at once.</summary>
     public async ValueTask<IReadOnlySet<Guid>> PostsAsync(Guid account, CancellationToken cancel) =>
-        feed.Has(CoreTables.Bookmark) ? await _posts.GetAsync(account, () => table.PostsAsync(account), cancel) : [];
+        await _posts.GetAsync(account, () => table.PostsAsync(account), cancel);
 }

@@ -18,7 +18,7 @@ public sealed class BookmarkWriter(BookmarkTable table, WriteBatcher writes, Pos
     /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
     public async Task<Outcome> SetAsync(ClaimsPrincipal user, Guid post, bool saved, CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(CoreTables.Bookmark.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         if (saved && WhyNot(await posts.FindToWriteAsync(post, user, cancel)) is { } refusal)
             return refusal;

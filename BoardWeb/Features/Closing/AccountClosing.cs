@@ -42,7 +42,7 @@ public sealed class AccountClosing(
             _ => null,
         };
 
-    /// <exception cref="NodeBusyException">The node accepts no writes, or a member's release cannot erase accounts.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> CloseAsync(ClaimsPrincipal user, AccountView account, ClosingRequest request, CancellationToken cancel)
     {
         var by = Identity.AccountOf(user)!.Value;
@@ -57,7 +57,7 @@ public sealed class AccountClosing(
             return refusal;
         if (by != account.Id && await decisions.LocksOutAsync(user, account.Id, cancel))
             return new Refusal(StatusCodes.Status409Conflict, [("name", T["Closing.LocksOut"])]);
-        if (writes.WhyNotWritable(Erasure.StepOf(Erasure.Account)) is { } closed)
+        if (writes.Closed is { } closed)
             throw new NodeBusyException(closed);
 
         var signedIn = await accounts.SignedInThroughAsync(account.Id, cancel);

@@ -35,9 +35,6 @@ public sealed class DemoRemoval(
     ChangeFeed feed
 )
 {
-    /// <summary>Earlier releases do not free the addresses of its channels.</summary>
-    private const int Step = 22;
-
     /// <summary>More than the demonstration has in a channel.</summary>
     private const int MaxTopics = 200;
 
@@ -93,10 +90,10 @@ public sealed class DemoRemoval(
         return removed;
     }
 
-    /// <exception cref="NodeBusyException">The node accepts no writes, or a member has an earlier release.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<WriteResult> RemoveAsync(ClaimsPrincipal user, DemoPlan plan, CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         var by = Identity.AccountOf(user)!.Value;
         var result = await writes.WriteAsync(

@@ -8,7 +8,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.Closing;
 
 /// <summary>Erases the posts, titles and files that closed accounts have left, with the rows that an administrator's erasure has. So pages
-/// need not look up the author, and earlier releases erase the same rows. It writes nothing for what is erased already.</summary>
+/// need not look up the author, and the daemons erase the same rows. It writes nothing for what is erased already.</summary>
 public sealed class Remains(ClosedAccounts accounts, WriteBatcher writes, MergedAccounts merged, IEnumerable<IClosingStep> steps)
 {
     /// <summary>The number of erasures in one transaction.</summary>

@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Documents.Indexes;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -79,21 +78,13 @@ internal static class CollectionEndpoints
         return Listed(items, page.Next);
     }
 
-    private static async Task<IResult> SaveAsync(
-        string name,
-        CollectionAccess? body,
-        ApiCall call,
-        Collections collections,
-        WriteBatcher writes
-    )
+    private static async Task<IResult> SaveAsync(string name, CollectionAccess? body, ApiCall call, Collections collections)
     {
         if (Invalid(("name", Collections.NameFault(name))) is { } invalid)
             return invalid;
         var access = body ?? new();
         if (access.Fault() is { } refusal)
             return call.Refused(refusal);
-        if (access.RequireMajority && !writes.AllHave(CollectionAccess.MajorityStep))
-            return Problem(503, T["NeedsUpgrade"]);
         var (result, isNew) = await collections.SaveAsync(name, access, call.Me, call.Cancel);
         var (address, item) = ($"/api/v1/collections/{name}/documents", CollectionItem.Of(name, access));
         return isNew ? Created(address, item, result) : Done(address, item, result);

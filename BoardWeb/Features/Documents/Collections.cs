@@ -14,9 +14,6 @@ public sealed record CollectionAccess(string Readers = CollectionAccess.Tokens, 
 {
     public const string Tokens = "tokens";
 
-    /// <summary>The schema step of the first release that obeys <see cref="RequireMajority"/>.</summary>
-    internal const int MajorityStep = 18;
-
     /// <summary>Conditional changes are refused on a node that does not reach a majority of the members.</summary>
     public bool RequireMajority { get; init; }
 

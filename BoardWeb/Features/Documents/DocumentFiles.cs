@@ -52,6 +52,6 @@ public sealed class DocumentFiles(Collections collections, DocumentStore store, 
             owner = Ids.Bytes(file.AuthorId),
             link = $"%/f/{file.Id}%",
         };
-        return store.Rows.ReadAsync(c => c.ExecuteScalar<bool>(IsShown, DocumentRows.Parameters(keys.Key, values)), false, cancel);
+        return store.Rows.ReadAsync(c => c.ExecuteScalar<bool>(IsShown, DocumentRows.Parameters(keys.Key, values)), cancel);
     }
 }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.Node.Database;
 using Connect.Node.Ring;
@@ -12,7 +11,7 @@ using Dapper;
 namespace Connect.BoardWeb.Features.Documents;
 
 /// <summary>Reads rows of the table <c>document</c> as revisions.</summary>
-internal sealed class DocumentRows(BoardDatabase database, ChangeFeed feed, SkippedRows skipped)
+internal sealed class DocumentRows(BoardDatabase database, SkippedRows skipped)
 {
     /// <summary>A revision that a <see cref="Removal"/> covers reads as a deletion.</summary>
     public static readonly string Columns =
@@ -35,9 +34,8 @@ internal sealed class DocumentRows(BoardDatabase database, ChangeFeed feed, Skip
         $"SELECT doc_key, {RowOrder.Latest("id")} AS id FROM {ByKey} WHERE {OfCollection} AND {which} "
         + $"GROUP BY doc_key ORDER BY doc_key LIMIT {limit}";
 
-    /// <param name="empty">The result during an upgrade, while the server lacks the table.</param>
-    public Task<TResult> ReadAsync<TResult>(Func<DbConnection, TResult> query, TResult empty, CancellationToken cancel) =>
-        feed.Has(CoreTables.Document) ? database.ReadAsync(query, cancel) : Task.FromResult(empty);
+    public Task<TResult> ReadAsync<TResult>(Func<DbConnection, TResult> query, CancellationToken cancel) =>
+        database.ReadAsync(query, cancel);
 
     public static DynamicParameters Parameters(string collection, object others)
     {

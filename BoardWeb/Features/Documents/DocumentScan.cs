@@ -23,7 +23,7 @@ internal static class DocumentScan
         DocumentQuery query,
         CancellationToken cancel,
         IReadOnlyList<string>? among = null
-    ) => rows.ReadAsync(c => List(rows, c, collection, query, among), new([], null), cancel);
+    ) => rows.ReadAsync(c => List(rows, c, collection, query, among), cancel);
 
     private static DocumentPage List(
         DocumentRows rows,

@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
@@ -26,7 +25,7 @@ public sealed record DocumentChange(string Collection, string Key, Guid Author, 
 /// <summary>Stores JSON documents on the ring (docs/reference/data-service.md). Each change is a row, and the latest row of a key counts. A
 /// change returns when all nodes that are alive have it. Callers check permissions and keys. All methods throw
 /// <see cref="DatabaseUnavailableException"/> if the server does not answer in time.</summary>
-public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, SkippedRows skipped)
+public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, SkippedRows skipped)
 {
     /// <summary>The maximum number of documents in a page: 6.4 MB.</summary>
     public const int MaxPage = 200;
@@ -36,7 +35,7 @@ public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, Write
 
     private readonly KeyLocks _locks = new();
 
-    internal DocumentRows Rows { get; } = new(database, feed, skipped);
+    internal DocumentRows Rows { get; } = new(database, skipped);
 
     /// <summary>The current revision; null if there is none.</summary>
     public async Task<Document?> FindAsync(string collection, string key, CancellationToken cancel) =>
@@ -56,7 +55,6 @@ public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, Write
                     collection,
                     new { key, before = Ids.Bytes(before ?? Guid.AllBitsSet) }
                 ),
-            [],
             cancel
         );
 
@@ -92,7 +90,7 @@ public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, Write
             ({Columns} WHERE {OfCollection} AND doc_key = @key ORDER BY {RowOrder.LatestFirst("id")} LIMIT 1)
             UNION ALL ({Columns} WHERE {OfCollection} AND doc_key = '' ORDER BY {RowOrder.LatestFirst("id")} LIMIT 1)
             """;
-        return RowOrder.Latest(await Rows.ReadAsync(c => Rows.Query(c, sql, collection, new { key }), [], cancel), d => d.Revision);
+        return RowOrder.Latest(await Rows.ReadAsync(c => Rows.Query(c, sql, collection, new { key }), cancel), d => d.Revision);
     }
 
     /// <param name="latest">See <see cref="DocumentChange.Record"/>.</param>

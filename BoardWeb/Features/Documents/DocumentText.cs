@@ -36,8 +36,7 @@ internal static partial class DocumentText
         return new(413, $"A document can have at most {DocumentRules.MaxBytes} bytes; this one has {sent.Length}{shortest}.");
     }
 
-    /// <summary>The serializer writes an emoji as 12 bytes of escapes. They stay if the document fits, because nodes of earlier releases
-    /// search for that form.</summary>
+    /// <summary>The serializer writes an emoji as 12 bytes of escapes. They are replaced only if the document does not fit.</summary>
     public static string Stored(object body)
     {
         var text = JsonSerializer.Serialize(body, DocumentRules.Json);

@@ -43,7 +43,7 @@ public abstract class SearchedDocuments(string channelKind, ChannelReader channe
     )
     {
         await feed.CurrentAsync(cancel);
-        var readable = feed.Has(CoreTables.Document) ? await channels.OfKindAsync(channelKind, user, cancel) : [];
+        var readable = await channels.OfKindAsync(channelKind, user, cancel);
         var searched = readable
             .Where(channel => scope.Channels.Count == 0 || scope.Channels.Contains(channel.Id))
             .Select(channel =>

@@ -69,14 +69,10 @@ public sealed class DraftStore(
 
     public IEnumerable<Job> Jobs => [Job.Every("old drafts", CleanEvery, CleanAsync)];
 
-    private bool IsReadable => feed.Has(DraftTable.Declaration);
-
-    private bool IsWritable => gate.SchemaStep >= DraftTable.Declaration.Step;
-
     /// <summary>The draft for a place, which may be empty; null if there is none.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<FormText?> FindAsync(Guid account, FormPlace place, CancellationToken cancel) =>
-        IsReadable ? await database.ReadAsync(c => DraftTable.Find(c, account, place), cancel) : null;
+        await database.ReadAsync(c => DraftTable.Find(c, account, place), cancel);
 
     public async Task<FormText?> FindForPageAsync(Guid account, FormPlace place, CancellationToken cancel)
     {
@@ -105,7 +101,7 @@ public sealed class DraftStore(
     /// <summary>All drafts of an account, the latest first.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<IReadOnlyList<FormText>> ListAsync(Guid account, CancellationToken cancel) =>
-        IsReadable ? await database.ReadAsync(c => DraftTable.List(c, account, MaxListed), cancel) : [];
+        await database.ReadAsync(c => DraftTable.List(c, account, MaxListed), cancel);
 
     /// <summary>Saves a draft. An empty one removes the saved one. Nothing is written if this changes nothing.</summary>
     /// <param name="seen">The latest version that the author has seen; null replaces any version.</param>
@@ -117,8 +113,6 @@ public sealed class DraftStore(
             throw new ArgumentException("The draft is too long.", nameof(draft));
         if (gate.Closed is { } closed)
             throw new NodeBusyException(closed);
-        if (!IsWritable)
-            throw new NodeBusyException(T["DraftsNotYet"]);
         return await database.TemporaryRows.RunAsync(c => Save(c, account, draft, seen), BoardDatabase.PageDeadline, cancel);
     }
 
@@ -129,7 +123,7 @@ public sealed class DraftStore(
     {
         try
         {
-            if (!IsWritable || await FindAsync(account, place, cancel) is null or { IsEmpty: true })
+            if (gate.Closed is not null || await FindAsync(account, place, cancel) is null or { IsEmpty: true })
                 return posted;
             var forgotten = await SaveAsync(account, FormText.Emptied(place), null, cancel);
             return forgotten.Write.Position.Length == 0 ? posted : posted with { Position = forgotten.Write.Position };
@@ -150,14 +144,12 @@ public sealed class DraftStore(
     private async ValueTask<Dictionary<string, long?>> PlacesAsync(Guid account, CancellationToken cancel)
     {
         await feed.CurrentAsync(cancel);
-        return IsReadable
-            ? await _places.GetAsync(account, () => database.ReadAsync(c => DraftTable.Places(c, account, MaxPlaces)), cancel)
-            : [];
+        return await _places.GetAsync(account, () => database.ReadAsync(c => DraftTable.Places(c, account, MaxPlaces)), cancel);
     }
 
     private async Task CleanAsync(CancellationToken cancel)
     {
-        if (gate.Closed is not null || !IsWritable)
+        if (gate.Closed is not null)
             return;
         byte[]? last = null;
         do last = await database.TemporaryRows.RunAsync(

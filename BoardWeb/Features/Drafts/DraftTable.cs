@@ -29,7 +29,7 @@ public static class DraftTable
         """;
 
     /// <summary>A second row of the same version has the <see cref="FormText.Fields"/>. Its place begins with this sign instead of its
-    /// first letter, so earlier releases skip it.</summary>
+    /// first letter.</summary>
     private const string OfFields = "+";
 
     private const string Fields = $"""

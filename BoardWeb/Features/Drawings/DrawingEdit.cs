@@ -64,9 +64,6 @@ public sealed record DrawingEdit(
     /// <summary>In each direction. A screen shows about 2,000.</summary>
     public const int MaxCoordinate = 1_000_000;
 
-    /// <summary>Nodes without this schema step refuse <c>change</c>, line breaks, labels, and arrows that follow boxes.</summary>
-    public const int ChangesStep = 18;
-
     private const int MaxWidth = 400;
 
     private const string NoControls = "not only spaces, and no control characters except \\n";
@@ -112,7 +109,7 @@ public sealed record DrawingEdit(
     }
 
     /// <summary>The text of its row.</summary>
-    public string ToJson() => EditRowText.Of(this);
+    public string ToJson() => JsonSerializer.Serialize(this, JsonSerializerOptions.Web);
 
     /// <summary>What is wrong, as a message for a programmer; null if it is valid.</summary>
     public string? Fault(DrawingFormat format) =>

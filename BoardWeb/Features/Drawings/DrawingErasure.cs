@@ -20,7 +20,7 @@ public sealed class DrawingErasure(
 )
 {
     /// <returns>With a result, the ids of the pictures by whether they were erased.</returns>
-    /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer, or a node needs an upgrade.</exception>
+    /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer.</exception>
     public async Task<(WriteResult? Result, ILookup<bool, Guid>? Pictures, Refusal? Refusal)> EraseAsync(
         ClaimsPrincipal user,
         Guid id,

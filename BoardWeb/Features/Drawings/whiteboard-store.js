@@ -101,9 +101,7 @@ export async function save(edits) {
     const response = await post(`${data.address}/edits`, { edits: batch.map(each => each.edit) }).catch(() => null);
     const answer = response?.ok ? await response.json().catch(() => null) : undefined, status = response?.status ?? 0;
     const isBusy = status >= 500 || (status === 429 && Number(response?.headers.get('Retry-After')) <= 10);
-    // During an upgrade, the next node may know what this one has refused.
-    const mayBeOlder = data.upgrading === 'yes' && (status === 400 || status === 422) && wait < lastWait;
-    if (!response || answer === null || isBusy || mayBeOlder) {
+    if (!response || answer === null || isBusy) {
       if (wait > firstWait) showFault(data.unsaved);
       wait = Math.min(2 * wait, lastWait);
       await sleep(wait);

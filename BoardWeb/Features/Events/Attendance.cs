@@ -56,7 +56,7 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
         SizeOf = answers => 300 + (150 * answers.Sum(ofPost => ofPost.Count())),
     };
 
-    private string IsInRound => AnswerRounds.OfEvents.Includes(feed, "r");
+    private string IsInRound => AnswerRounds.OfEvents.Includes("r");
 
     /// <summary>Of the rows of one post, the latest of each person and date, unless it is a withdrawal. The latest is first.</summary>
     public static IEnumerable<StoredAnswer> Counting(IEnumerable<StoredAnswer> rows, EventPlan plan) =>
@@ -72,9 +72,7 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
 
     public async ValueTask<ILookup<Guid, StoredAnswer>> OwnAsync(Guid me, CancellationToken cancel)
     {
-        return feed.Has(CoreTables.EventAnswer)
-            ? await _own.GetAsync(me, () => database.ReadAsync(c => ReadOwn(c, me)), cancel)
-            : NoAnswers;
+        return await _own.GetAsync(me, () => database.ReadAsync(c => ReadOwn(c, me)), cancel);
 
         ILookup<Guid, StoredAnswer> ReadOwn(DbConnection connection, Guid person) =>
             Read(connection, "author_id", merged.WithParts(person), IsInRound).ToLookup(row => row.Post);
@@ -121,9 +119,9 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
     {
         var ofDay = only is null ? IsLatestOfDay : $"r.day = '{Repetition.TextOf(only)}' AND {IsLatestOfDay}";
         var where = $"WHERE {column} IN ({EventTable.ListOf(ids)}) AND {IsValid} AND {which}";
-        var sql = $"SELECT id, post_id, author_id, answer, '' FROM event_answer r {where} AND {IsLatest}";
-        if (feed.Has(CoreTables.EventDateAnswer))
-            sql += $" UNION ALL SELECT id, post_id, author_id, answer, day FROM event_date_answer r {where} AND {ofDay}";
+        var sql =
+            $"SELECT id, post_id, author_id, answer, '' FROM event_answer r {where} AND {IsLatest}"
+            + $" UNION ALL SELECT id, post_id, author_id, answer, day FROM event_date_answer r {where} AND {ofDay}";
         return
         [
             .. from row in connection.QueryOnce<(byte[] Id, byte[] Post, byte[] By, string Answer, string Day)>(sql)

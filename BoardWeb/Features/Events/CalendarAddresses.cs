@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
@@ -22,8 +21,7 @@ public sealed record CalendarAddress(Guid Id, Guid Account, string Key)
 }
 
 /// <summary>Creates, finds and revokes personal addresses of the calendar. A person has one, except after a partition.</summary>
-public sealed class CalendarAddresses(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, IDataProtectionProvider protection)
-    : IFurtherTokens
+public sealed class CalendarAddresses(BoardDatabase database, WriteBatcher writes, IDataProtectionProvider protection) : IFurtherTokens
 {
     /// <summary>In hexadecimal digits: 160 random bits.</summary>
     private const int KeyLength = 40;
@@ -51,12 +49,7 @@ public sealed class CalendarAddresses(BoardDatabase database, ChangeFeed feed, W
             return await writes.WriteAsync(Write.Nothing);
         var key = RandomNumberGenerator.GetHexString(KeyLength, lowercase: true);
         object?[] values = [account, HashOf(key), _protector.Protect(key), true];
-        return await writes.WriteAsync(
-            new(next => [new NewRow(next(), CoreTables.CalendarAddress, values), new NewRestriction(next(), RestrictionKind.Calendars)])
-            {
-                Everywhere = true,
-            }
-        );
+        return await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.CalendarAddress, values)]) { Everywhere = true });
     }
 
     /// <summary>Revokes all of the person.</summary>
@@ -76,8 +69,6 @@ public sealed class CalendarAddresses(BoardDatabase database, ChangeFeed feed, W
 
     private async Task<List<CalendarAddress>> ReadAsync(string which, object values, CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.CalendarAddress))
-            return [];
         var rows = await database.ReadAsync(
             c => c.Query<(byte[] Id, byte[] Account, string Sealed)>($"{Usable} AND {which}", values),
             cancel

@@ -142,7 +142,7 @@ public sealed class EditEventModel(PostReader posts, EventReader events, EventWr
     {
         if (Plan is not { } plan)
             return;
-        Shown = writer.CanVary ? Series?.On(date)?.Date : null;
+        Shown = Series?.On(date)?.Date;
         if (Shown is null)
             Form = EventForm.Of(plan);
         else if (date is not null)

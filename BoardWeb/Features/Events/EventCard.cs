@@ -8,9 +8,8 @@ namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>What the card in a post shows of its event at present, to one reader.</summary>
 /// <param name="Answer">That of the reader; null for no buttons.</param>
-/// <param name="OffersCannot">All nodes know that answer.</param>
 /// <param name="Cancelled">The first coming dates that are cancelled.</param>
-public sealed record CardView(EventPlan Date, string? Answer, bool OffersCannot, EventPlan? Following, SequenceKey<EventPlan> Cancelled)
+public sealed record CardView(EventPlan Date, string? Answer, EventPlan? Following, SequenceKey<EventPlan> Cancelled)
 {
     /// <summary>The page of the event has the others.</summary>
     private const int MaxCancelled = 3;
@@ -21,7 +20,7 @@ public sealed record CardView(EventPlan Date, string? Answer, bool OffersCannot,
         var date = plan.Next(now);
         var later = plan.State == EventPlan.Planned ? plan.DatesSince(date.OverAt) : [];
         var cancelled = plan.CancelledSince(now).Where(other => other != date).Take(MaxCancelled);
-        return new(date, null, false, later.FirstOrDefault(other => !other.IsCancelled), new([.. cancelled]));
+        return new(date, null, later.FirstOrDefault(other => !other.IsCancelled), new([.. cancelled]));
     }
 }
 
@@ -62,7 +61,7 @@ public static class EventCard
     public static string HtmlOf(ListedEvent listed, bool withTitle)
     {
         var html = new HtmlBuilder();
-        Add(html, listed.Post, listed.Event, new(listed.Date, null, false, null, new([])), withTitle ? listed.Topic.Title : null);
+        Add(html, listed.Post, listed.Event, new(listed.Date, null, null, new([])), withTitle ? listed.Topic.Title : null);
         return html.Take();
     }
 
@@ -154,7 +153,7 @@ public static class EventCard
     private static void AddButtons(HtmlBuilder html, string page, CardView view)
     {
         html.Add($"<p class=\"event-answers\">");
-        foreach (var answer in Attendance.Answers.Where(answer => view.OffersCannot || answer != Attendance.Cannot))
+        foreach (var answer in Attendance.Answers)
         {
             html.Add($"<a class=\"button quiet\" rel=\"nofollow\" href=\"{page}#{answer}\" data-send=\"{page}\" ");
             if (answer == view.Answer)

@@ -76,13 +76,12 @@ public sealed class EventDirectory(BoardDatabase database, ChangeFeed feed, Topi
         }
         if (posts.Count == 0)
             return;
-        var read = await database.ReadAsync(c => EventTable.WithPosts(c, feed, posts), cancel);
+        var read = await database.ReadAsync(c => EventTable.WithPosts(c, posts), cancel);
         if (read.Exists(IsNew))
             Replace([.. read.UnionBy(_state.ByPost.Values, each => each.Post)]);
     }
 
-    public async Task ResetAsync(CancellationToken cancel) =>
-        Replace(feed.Has(CoreTables.EventAnswer) ? await database.ReadAsync(c => EventTable.WithPosts(c, feed, null), cancel) : []);
+    public async Task ResetAsync(CancellationToken cancel) => Replace(await database.ReadAsync(c => EventTable.WithPosts(c, null), cancel));
 
     private bool IsNew(StoredEvent read) => read != _state.ByPost.GetValueOrDefault(read.Post);
 

@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Tables;
@@ -24,11 +23,7 @@ internal sealed class EventField(TimeProvider time) : ITopicField
 
     private static TopicAddition AdditionOf(EventPlan plan) =>
         new((plan.IsDated ? CoreTables.EventSeries : CoreTables.TopicEvent).Step, EventTable.TextOf(plan), ids =>
-            [
-                .. SeriesTables.Rows(ids.Next, ids.Post, ids.Author, plan, null),
-                plan.ToRow(ids.Next(), ids.Post, ids.Author),
-                new NewRestriction(ids.Next(), RestrictionKind.Events),
-            ]
+            [.. SeriesTables.Rows(ids.Next, ids.Post, ids.Author, plan, null), plan.ToRow(ids.Next(), ids.Post, ids.Author)]
         )
         {
             Text = plan.Place,

@@ -1,12 +1,11 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>What webhooks and chats learn of events.</summary>
-internal sealed class EventHooks(BoardDatabase database, ChangeFeed feed, TimeProvider time)
+internal sealed class EventHooks(BoardDatabase database, TimeProvider time)
 {
     private const string Changed = "event.changed",
         Answered = "event.answered";
@@ -42,7 +41,7 @@ internal sealed class EventHooks(BoardDatabase database, ChangeFeed feed, TimePr
         if (PostEvent.Of(row.Post) is not { Plan: var plan } shown)
             return new(EventField.Field, new { removed = true }, T["Events.Cancelled"]);
         var now = time.GetUtcNow();
-        var day = plan.Repeats is null ? null : await database.ReadAsync(c => SeriesTables.DayOf(c, feed, row.Id), cancel);
+        var day = plan.Repeats is null ? null : await database.ReadAsync(c => SeriesTables.DayOf(c, row.Id), cancel);
         // The change that took the date away has its own event.
         if (name == Changed && day is { } named && !plan.HasDate(named))
             return null;

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -12,14 +11,8 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>Adds the title, the time and the place to notifications, as far as the reader can see them now.</summary>
-internal sealed class EventNoticeDetails(
-    PostReader posts,
-    TopicReader topics,
-    MovedPlaces moved,
-    BoardDatabase database,
-    ChangeFeed feed,
-    TimeProvider time
-) : INoticeDetails
+internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, MovedPlaces moved, BoardDatabase database, TimeProvider time)
+    : INoticeDetails
 {
     public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
     {
@@ -31,7 +24,7 @@ internal sealed class EventNoticeDetails(
                 found[id] = copy;
         var places = await topics.FindAsync([.. found.Values.Select(post => post.Topic).Distinct()], user, cancel);
         Guid[] changed = [.. items.Where(IsChange).Select(PostOf).OfType<Guid>().Distinct().Where(found.ContainsKey)];
-        var all = changed.Length == 0 ? null : await database.ReadAsync(c => History.Read(c, feed, changed), cancel);
+        var all = changed.Length == 0 ? null : await database.ReadAsync(c => History.Read(c, changed), cancel);
         return (await WithDaysAsync(items, cancel)).ConvertAll(Described);
 
         Notification Described(Notification item)
@@ -80,7 +73,7 @@ internal sealed class EventNoticeDetails(
     {
         if (items.FindAll(LacksDay) is not [var first, ..] dated)
             return items;
-        var days = await database.ReadAsync(c => SeriesTables.DaysOfNotices(c, feed, first.Topic, dated.Select(n => n.Post)), cancel);
+        var days = await database.ReadAsync(c => SeriesTables.DaysOfNotices(c, first.Topic, dated.Select(n => n.Post)), cancel);
         return items.ConvertAll(item => LacksDay(item) ? item with { Day = days[item.Post].FirstOrDefault() } : item);
 
         static bool LacksDay(Notification item) => item is { Day: null, Notice: { } kind } && EventNotices.OfDates.Contains(kind);
@@ -103,8 +96,8 @@ internal sealed class EventNoticeDetails(
     /// <summary>The rows of events, oldest first. The cause of a notice has the time of the row that it is about.</summary>
     private sealed record History(List<StoredEvent> Versions, List<StoredVariant> Variants)
     {
-        public static History Read(DbConnection connection, ChangeFeed feed, Guid[] posts) =>
-            new(EventTable.History(connection, feed, posts), VariantTable.History(connection, feed, posts));
+        public static History Read(DbConnection connection, Guid[] posts) =>
+            new(EventTable.History(connection, posts), VariantTable.History(connection, posts));
 
         public History Of(Guid post) => new(Versions.FindAll(row => row.Post == post), Variants.FindAll(row => row.Post == post));
 

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
@@ -27,7 +26,6 @@ internal sealed class EventNotices(
     ReaderTopics readers,
     TopicDirectory directory,
     BoardDatabase database,
-    ChangeFeed feed,
     WriteBatcher writes,
     SenderSelection sender,
     TimeProvider time
@@ -74,12 +72,11 @@ internal sealed class EventNotices(
     private async Task RunAsync(CancellationToken cancel)
     {
         events.Turn();
-        if (!sender.IsThisNode || writes.WhyNotWritable(CoreTables.TopicEvent.Step) is not null)
+        if (!sender.IsThisNode || writes.Closed is not null)
             return;
         var (now, told) = (time.GetUtcNow(), new HashSet<(StoredEvent, long, DateOnly?)>());
         var recent = events.Since(now).Union(events.Dated.Where(each => now < Uuid7.TimeOf(each.Id) + AfterEnd));
-        var namesDates = writes.AllHave(CoreTables.NoticeDate.Step);
-        foreach (var stored in recent.Where(each => MayTell(each) && (namesDates || !each.Plan.IsDated)))
+        foreach (var stored in recent.Where(MayTell))
         {
             var version = (stored, attendance.VersionOf(stored.Post), stored.Plan.DatesSince(now).FirstOrDefault()?.Day);
             if (!stored.IsPublic && !_told.Contains(version))
@@ -112,8 +109,8 @@ internal sealed class EventNotices(
         var days = ended.Plan.CancelledDays.Items.Except(plan.CancelledDays.Items).Where(plan.HasDate).ToList();
         if (days.Count == 0)
             return;
-        var changes = await database.ReadAsync(c => SeriesTables.Changes(c, feed, [ended.Post, copy.Id]), cancel);
-        var start = AnswerRounds.StartOf(await database.ReadAsync(c => AnswerRounds.OfEvents.Read(c, feed, [copy.Id]), cancel));
+        var changes = await database.ReadAsync(c => SeriesTables.Changes(c, [ended.Post, copy.Id]), cancel);
+        var start = AnswerRounds.StartOf(await database.ReadAsync(c => AnswerRounds.OfEvents.Read(c, [copy.Id]), cancel));
         // A later change of the date at the new place counts, and so does an event that began anew there.
         changes.RemoveAll(change => Uuid7.TimeOf(change.Id) < start);
         days.RemoveAll(day => changes.FindLast(change => change.Day == day)?.Post != ended.Post);
@@ -133,16 +130,16 @@ internal sealed class EventNotices(
     /// <summary>People must learn of a removal also if another event has followed at once.</summary>
     private List<DueNotice> ReadDue(DbConnection connection, StoredEvent stored, DateTimeOffset now)
     {
-        var rows = EventTable.History(connection, feed, stored.Post);
+        var rows = EventTable.History(connection, stored.Post);
         var present = stored.Plan.State == EventPlan.Planned ? stored : EndOf(rows) ?? stored;
         present = present with { Plan = present.Plan.With(stored.Plan.Variants.Items) with { CancelledDays = stored.Plan.CancelledDays } };
         Guid[] dated = stored.Plan.IsDated ? [stored.Post] : [];
-        var (changes, variants) = (SeriesTables.Changes(connection, feed, dated), VariantTable.History(connection, feed, dated));
+        var (changes, variants) = (SeriesTables.Changes(connection, dated), VariantTable.History(connection, dated));
         var due = DueNotices
             .For(attendance.Of(connection, [stored.Post]), present, changes, rows, variants, now)
             .Where(notice => stored.IsPublic || notice.Kind == Cancelled || notice.Kind == DateCancelled)
             .ToList();
-        var rounds = AnswerRounds.OfEvents.Read(connection, feed, [stored.Post]);
+        var rounds = AnswerRounds.OfEvents.Read(connection, [stored.Post]);
         var earlier = rounds.Count > 0 ? attendance.OfEarlierRounds(connection, stored.Post) : [];
         foreach (var answers in earlier.GroupBy(answer => rounds.Find(round => RowOrder.IsAfter(round.Id, answer.Id))))
             if (EndOf(rows.FindAll(row => answers.Key is not { } next || RowOrder.IsAfter(next.Id, row.Id))) is { } ended)

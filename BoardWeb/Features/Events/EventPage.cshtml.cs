@@ -34,11 +34,9 @@ public sealed class EventPageModel(EventReader events, Attendance attendance, Ev
     public bool CanCancel { get; private set; }
 
     /// <summary>The list of dates has a button for coming ones.</summary>
-    public bool CanChangeDate => CanCancel && writer.CanVary && Shown.Date.OverAt <= Now;
+    public bool CanChangeDate => CanCancel && Shown.Date.OverAt <= Now;
 
     private DateTimeOffset Now => HttpContext.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow();
-
-    public IEnumerable<string> Offered => Attendance.Answers.Where(answer => writer.CanRepeat || answer != Attendance.Cannot);
 
     public async Task<IActionResult> OnGetAsync(Guid id, CancellationToken cancel)
     {

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
@@ -39,17 +38,17 @@ internal static class EventTable
     private static readonly string IsLatest = new RowOrder(CoreTables.TopicEvent).IsLatest("e");
 
     /// <param name="posts">At least one; null for all.</param>
-    public static List<StoredEvent> Latest(DbConnection connection, ChangeFeed feed, IEnumerable<Guid>? posts)
+    public static List<StoredEvent> Latest(DbConnection connection, IEnumerable<Guid>? posts)
     {
         var which = posts is null ? IsLatest : $"e.post_id IN ({ListOf(posts)}) AND {IsLatest}";
-        var events = SeriesTables.WithRepetition(connection, feed, Read(connection, which));
-        return VariantTable.WithVariants(connection, feed, SeriesTables.WithDates(connection, feed, events));
+        var events = SeriesTables.WithRepetition(connection, Read(connection, which));
+        return VariantTable.WithVariants(connection, SeriesTables.WithDates(connection, events));
     }
 
     /// <summary>As <see cref="Latest"/>, with what their posts say.</summary>
-    public static List<StoredEvent> WithPosts(DbConnection connection, ChangeFeed feed, IEnumerable<Guid>? posts)
+    public static List<StoredEvent> WithPosts(DbConnection connection, IEnumerable<Guid>? posts)
     {
-        if (Latest(connection, feed, posts) is not [_, ..] events)
+        if (Latest(connection, posts) is not [_, ..] events)
             return [];
         var (ids, live) = (events.ConvertAll(each => each.Post), new PostSql(Viewer.Guest, PostFacts.All));
         var topics = StoredRows.OfPosts(connection, ids).ToDictionary(post => post.Id, post => post.Place);
@@ -59,18 +58,17 @@ internal static class EventTable
     }
 
     /// <summary>Oldest first, without cancelled dates and variants.</summary>
-    public static List<StoredEvent> History(DbConnection connection, ChangeFeed feed, params Guid[] posts)
+    public static List<StoredEvent> History(DbConnection connection, params Guid[] posts)
     {
         var versions = Read(connection, $"e.post_id IN ({ListOf(posts)}) AND {ValidId.Is("e.id")} ORDER BY e.id");
-        return SeriesTables.WithRepetition(connection, feed, versions);
+        return SeriesTables.WithRepetition(connection, versions);
     }
 
     /// <summary>The highest id of the answers and changed dates of all events of a post; the empty id if there is none.</summary>
-    public static Guid LastAnswer(DbConnection connection, ChangeFeed feed, Guid post)
+    public static Guid LastAnswer(DbConnection connection, Guid post)
     {
         var queries =
             from table in new[] { CoreTables.EventAnswer, CoreTables.EventDateAnswer, CoreTables.EventDate, CoreTables.EventVariant }
-            where feed.Has(table)
             select $"SELECT {RowOrder.Latest("r.id")} FROM {table} r WHERE r.post_id = 0x{post:N} AND {ValidId.Is("r.id")}";
         return queries.Max(sql => Ids.OrNull(connection.ExecuteScalar<byte[]?>(sql))) ?? Guid.Empty;
     }

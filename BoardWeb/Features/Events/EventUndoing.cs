@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Posts;
@@ -9,7 +8,7 @@ using Connect.Node.Decisions;
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>How a rewind treats the events of other people: the earlier plan and dates are saved again, and their answers count.</summary>
-internal sealed class EventUndoing(PostReader posts, ChangeFeed feed) : IUndoRule
+internal sealed class EventUndoing(PostReader posts) : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
@@ -20,8 +19,8 @@ internal sealed class EventUndoing(PostReader posts, ChangeFeed feed) : IUndoRul
         {
             if (post.IsErased || post.DetailOf<PostEvent>() is not { } present)
                 continue;
-            var rows = await scope.Database.ReadAsync(c => EventTable.History(c, feed, post.Id), cancel);
-            var rounds = await scope.Database.ReadAsync(c => AnswerRounds.OfEvents.Read(c, feed, [post.Id]), cancel);
+            var rows = await scope.Database.ReadAsync(c => EventTable.History(c, post.Id), cancel);
+            var rounds = await scope.Database.ReadAsync(c => AnswerRounds.OfEvents.Read(c, [post.Id]), cancel);
             DateTimeOffset? restored = null;
             var isPlanUndone = false;
             if (Reversal.Of(post.Id, "event", rows.Select(row => scope.ValueOf(row.Id, row.By, TextOf(row, rounds)))) is { } found)
@@ -35,9 +34,9 @@ internal sealed class EventUndoing(PostReader posts, ChangeFeed feed) : IUndoRul
                 restored = isPlanUndone ? back : null;
             }
             // The cancelled dates of a removed event return with it.
-            var changes = await scope.Database.ReadAsync(c => SeriesTables.Changes(c, feed, [post.Id], restored), cancel);
+            var changes = await scope.Database.ReadAsync(c => SeriesTables.Changes(c, [post.Id], restored), cancel);
             steps.AddRange(changes.GroupBy(row => row.Day).Select(day => StepOf(scope, post, day, entries[post.Id])).OfType<UndoStep>());
-            var variants = await scope.Database.ReadAsync(c => VariantTable.History(c, feed, [post.Id], restored), cancel);
+            var variants = await scope.Database.ReadAsync(c => VariantTable.History(c, [post.Id], restored), cancel);
             foreach (var same in variants.GroupBy(row => row.Variant.Key))
                 if (StepOf(scope, post, [.. same], entries[post.Id], isPlanUndone) is { } undone)
                     steps.Add(undone);

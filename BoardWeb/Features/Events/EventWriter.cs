@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -15,7 +14,6 @@ namespace Connect.BoardWeb.Features.Events;
 /// <remarks>Each method gets a post that the user can see. Repeating a call changes nothing.</remarks>
 public sealed class EventWriter(
     BoardDatabase database,
-    ChangeFeed feed,
     WriteBatcher writes,
     Attendance attendance,
     ReviewPolicy review,
@@ -27,14 +25,6 @@ public sealed class EventWriter(
 
     public static Refusal NoDate => Refusal.NotFound(T["Events.NoSuchDate"]);
 
-    /// <summary>All nodes know events that repeat, and the answer <see cref="Attendance.Cannot"/>.</summary>
-    public bool CanRepeat => writes.AllHave(CoreTables.EventSeries.Step);
-
-    /// <summary>All nodes know dates that differ from their series.</summary>
-    public bool CanVary => writes.AllHave(CoreTables.EventVariant.Step);
-
-    private static Refusal NeedsUpgrade => new(StatusCodes.Status503ServiceUnavailable, T["NeedsUpgrade"]);
-
     /// <summary>A change by a moderator is also logged, and the author of the post is told.</summary>
     public static IReadOnlyList<NewRow> Rows(Func<Guid> next, PostView post, Guid by, EventPlan plan)
     {
@@ -43,7 +33,6 @@ public sealed class EventWriter(
         [
             .. SeriesTables.Rows(next, post.Id, by, plan, post.DetailOf<PostEvent>()?.Plan),
             plan.ToRow(next(), post.Id, by),
-            new NewRestriction(next(), RestrictionKind.Events),
             .. PostPermissions.Logged(next, post, by, RevisionKind.Edit, what),
         ];
     }
@@ -85,8 +74,6 @@ public sealed class EventWriter(
         var (plan, invalid) = body.Read(before, time.GetUtcNow());
         if (plan is null)
             return invalid!;
-        if (plan.Repeats != before?.Repeats && !CanRepeat)
-            return NeedsUpgrade;
         if (await ReviewAsync(user, post, before?.Place, plan.Place, cancel) is { } refused)
             return refused;
         return await WriteAsync(user, post, plan, rewritesPast: body.Scope == EventBody.All);
@@ -122,7 +109,7 @@ public sealed class EventWriter(
         if (body.Cancelled == !date.IsCancelled)
             return Refusal.Invalid("cancelled", T["Events.CancelApart"]);
         var place = plan.On(day).Place;
-        var refusal = CanVary ? TooFar(date, time.GetUtcNow()) : NeedsUpgrade;
+        var refusal = TooFar(date, time.GetUtcNow());
         if (refusal is null && place != before.UsuallyOn(day).Place)
             refusal = await ReviewAsync(user, post, date.Place, place, cancel);
         if (refusal is not null)
@@ -182,8 +169,6 @@ public sealed class EventWriter(
             return refusal;
         if (TooFar(listed.Date, time.GetUtcNow()) is { } tooFar)
             return tooFar;
-        if (answer == Attendance.Cannot && !CanRepeat)
-            return NeedsUpgrade;
         // A withdrawal is always written, because it must also replace an answer that has not arrived yet.
         var (post, me) = (listed.Post.Id, Identity.AccountOf(user)!.Value);
         var table = listed.Event.Plan.IsDated ? CoreTables.EventDateAnswer : CoreTables.EventAnswer;
@@ -218,21 +203,19 @@ public sealed class EventWriter(
     {
         var before = PostEvent.Of(post)?.Plan;
         var variants =
-            CanVary && before is not null && plan is { IsShown: true }
+            before is not null && plan is { IsShown: true }
                 ? VariantTable.Between(before, PastDates.Keep(before, plan, rewritesPast, time.GetUtcNow()))
                 : [];
         // Nobody is told of a change that is only about the past.
         if (plan?.With([]) == before?.With([]))
             return await WriteVariantsAsync(user, post, variants);
         var isAnew = post.DetailOf<PostEvent>() is { Plan.IsShown: false };
-        var lastAnswer = isAnew ? await database.ReadAsync(c => EventTable.LastAnswer(c, feed, post.Id)) : Guid.Empty;
-        var (by, begins) = (Identity.AccountOf(user)!.Value, isAnew && AnswerRounds.CanBegin(writes));
-        if (!begins && lastAnswer != Guid.Empty)
-            return AnswerRounds.NeedsUpgrade;
+        var lastAnswer = isAnew ? await database.ReadAsync(c => EventTable.LastAnswer(c, post.Id)) : Guid.Empty;
+        var by = Identity.AccountOf(user)!.Value;
         return await writes.WriteAsync(
             new(next =>
                 [
-                    .. begins ? AnswerRounds.OfEvents.Rows(next, post.Id, by) : [],
+                    .. isAnew ? AnswerRounds.OfEvents.Rows(next, post.Id, by) : [],
                     .. VariantTable.Rows(next, post.Id, by, variants),
                     .. Rows(next, post, by, plan!),
                 ]

@@ -1,7 +1,5 @@
 using System.Data.Common;
 using System.Security.Claims;
-using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
@@ -12,14 +10,9 @@ using Microsoft.AspNetCore.Mvc.ViewFeatures;
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>Reads events with their posts, so an event has the readers of its post.</summary>
-internal sealed class EventsInPosts(
-    EventDirectory events,
-    Attendance attendance,
-    ChangeFeed feed,
-    WriteBatcher writes,
-    IFileVersionProvider files,
-    TimeProvider time
-) : IPostPart, IReportedPart
+internal sealed class EventsInPosts(EventDirectory events, Attendance attendance, IFileVersionProvider files, TimeProvider time)
+    : IPostPart,
+        IReportedPart
 {
     public Table Source => CoreTables.TopicEvent;
 
@@ -28,7 +21,7 @@ internal sealed class EventsInPosts(
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {
         var answers = attendance.Of(connection, posts).ToLookup(row => row.Post);
-        return EventTable.Latest(connection, feed, posts).ConvertAll(row => (row.Post, DetailOf(row)));
+        return EventTable.Latest(connection, posts).ConvertAll(row => (row.Post, DetailOf(row)));
 
         object DetailOf(StoredEvent row) => new PostEvent(row.LastChange, row.Plan, new([.. CountsOf(answers[row.Post], row.Plan)]));
     }
@@ -50,7 +43,7 @@ internal sealed class EventsInPosts(
             if (post.IsHeld || !view.Date.TakesAnswersAt(now))
                 return view;
             var answer = Attendance.ByDay(own[post.Id], plan).GetValueOrDefault(view.Date.Day, Attendance.None);
-            return view with { Answer = answer, OffersCannot = writes.AllHave(CoreTables.EventSeries.Step) };
+            return view with { Answer = answer };
         }
     }
 

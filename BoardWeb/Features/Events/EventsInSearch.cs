@@ -1,17 +1,16 @@
 using System.Data.Common;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Reading.Search;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>The search finds the post of an event by its places.</summary>
-internal sealed class EventsInSearch(ChangeFeed feed) : ISearchedPart
+internal sealed class EventsInSearch : ISearchedPart
 {
     public Table Table => CoreTables.TopicEvent;
 
     public IEnumerable<(Guid Post, string Words)> Read(DbConnection connection, IEnumerable<Guid> posts) =>
-        from each in feed.Has(Table) ? EventTable.Latest(connection, feed, posts) : []
+        from each in EventTable.Latest(connection, posts)
         where each.Plan.IsShown
         select (each.Post, string.Join('\n', each.Plan.OtherPlaces.Prepend(each.Plan.Place)));
 

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
@@ -18,7 +17,7 @@ internal sealed record DateChange(Guid Id, Guid Post, Guid By, DateOnly Day, boo
 /// <summary>The rows that say how events repeat, and which of their dates are cancelled.</summary>
 internal static class SeriesTables
 {
-    /// <summary>They precede the row of the plan. There are none if it repeats as before, so other events need no schema step.</summary>
+    /// <summary>They precede the row of the plan. There are none if it repeats as before.</summary>
     /// <param name="before">The latest version, also if it was removed.</param>
     public static IReadOnlyList<NewRow> Rows(Func<Guid> next, Guid post, Guid by, EventPlan plan, EventPlan? before)
     {
@@ -26,17 +25,13 @@ internal static class SeriesTables
             return [];
         var (kind, weeks) = (plan.Repeats?.Kind ?? Repetition.Never, plan.Repeats?.Weeks ?? 0);
         var (lastDate, undatedDay) = (Repetition.TextOf(plan.Repeats?.LastDate), Repetition.TextOf(plan.UndatedDay));
-        return
-        [
-            new NewRow(next(), CoreTables.EventSeries, [post, by, kind, weeks, lastDate, undatedDay]),
-            new NewRestriction(next(), RestrictionKind.Series),
-        ];
+        return [new NewRow(next(), CoreTables.EventSeries, [post, by, kind, weeks, lastDate, undatedDay])];
     }
 
     /// <summary>These versions of events, each with the repetition that was saved last before it.</summary>
-    public static List<StoredEvent> WithRepetition(DbConnection connection, ChangeFeed feed, List<StoredEvent> versions)
+    public static List<StoredEvent> WithRepetition(DbConnection connection, List<StoredEvent> versions)
     {
-        if (versions.Count == 0 || !feed.Has(CoreTables.EventSeries))
+        if (versions.Count == 0)
             return versions;
         var sql = $"""
             SELECT id, post_id, repeats, every_weeks, last_date, undated_day FROM event_series
@@ -57,9 +52,9 @@ internal static class SeriesTables
     }
 
     /// <summary>These latest versions of events, with their cancelled dates.</summary>
-    public static List<StoredEvent> WithDates(DbConnection connection, ChangeFeed feed, List<StoredEvent> events)
+    public static List<StoredEvent> WithDates(DbConnection connection, List<StoredEvent> events)
     {
-        var changes = Changes(connection, feed, events.FindAll(each => each.Plan.IsDated).ConvertAll(each => each.Post));
+        var changes = Changes(connection, events.FindAll(each => each.Plan.IsDated).ConvertAll(each => each.Post));
         var latest = RowOrder.LatestFirst(changes, row => row.Id).DistinctBy(row => (row.Post, row.Day)).ToLookup(row => row.Post);
         return events.ConvertAll(each =>
             each with
@@ -72,16 +67,11 @@ internal static class SeriesTables
 
     /// <summary>Oldest first. Those of an event that was removed do not count for the next one.</summary>
     /// <param name="since">The start of another round than the present one.</param>
-    public static List<DateChange> Changes(
-        DbConnection connection,
-        ChangeFeed feed,
-        IReadOnlyCollection<Guid> posts,
-        DateTimeOffset? since = null
-    )
+    public static List<DateChange> Changes(DbConnection connection, IReadOnlyCollection<Guid> posts, DateTimeOffset? since = null)
     {
-        if (posts.Count == 0 || !feed.Has(CoreTables.EventDate))
+        if (posts.Count == 0)
             return [];
-        var isInRound = since is { } start ? $"d.id >= 0x{Uuid7.LowestAt(start):N}" : AnswerRounds.OfEvents.Includes(feed, "d");
+        var isInRound = since is { } start ? $"d.id >= 0x{Uuid7.LowestAt(start):N}" : AnswerRounds.OfEvents.Includes("d");
         var sql = $"""
             SELECT id, post_id, author_id, day, cancelled FROM event_date d
             WHERE post_id IN ({EventTable.ListOf(posts)}) AND {ValidId.Is("d.id")} AND {isInRound} ORDER BY id
@@ -96,19 +86,19 @@ internal static class SeriesTables
     }
 
     /// <summary>The days of some notifications of one account, by their causes.</summary>
-    public static ILookup<Guid, DateOnly?> DaysOfNotices(DbConnection connection, ChangeFeed feed, Guid account, IEnumerable<Guid> causes)
+    public static ILookup<Guid, DateOnly?> DaysOfNotices(DbConnection connection, Guid account, IEnumerable<Guid> causes)
     {
         var sql = $"SELECT cause_id, day FROM notice_date WHERE account_id = 0x{account:N} AND cause_id IN ({EventTable.ListOf(causes)})";
-        var rows = feed.Has(CoreTables.NoticeDate) ? connection.QueryOnce<(byte[] Cause, string Day)>(sql) : [];
+        var rows = connection.QueryOnce<(byte[] Cause, string Day)>(sql);
         return rows.ToLookup(row => Ids.Of(row.Cause), row => Repetition.DayOf(row.Day));
     }
 
     /// <summary>The day that a row of one of these tables is about; null if none has the row.</summary>
-    public static DateOnly? DayOf(DbConnection connection, ChangeFeed feed, Guid row)
+    public static DateOnly? DayOf(DbConnection connection, Guid row)
     {
-        var sql = $"SELECT day FROM event_date WHERE id = 0x{row:N} UNION ALL SELECT day FROM event_date_answer WHERE id = 0x{row:N}";
-        if (feed.Has(CoreTables.EventVariant))
-            sql += $" UNION ALL SELECT day FROM event_variant WHERE id = 0x{row:N}";
-        return feed.Has(CoreTables.EventDateAnswer) ? Repetition.DayOf(connection.QueryOnce<string>(sql).FirstOrDefault()) : null;
+        var sql =
+            $"SELECT day FROM event_date WHERE id = 0x{row:N} UNION ALL SELECT day FROM event_date_answer WHERE id = 0x{row:N}"
+            + $" UNION ALL SELECT day FROM event_variant WHERE id = 0x{row:N}";
+        return Repetition.DayOf(connection.QueryOnce<string>(sql).FirstOrDefault());
     }
 }

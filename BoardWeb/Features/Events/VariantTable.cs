@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
@@ -19,9 +18,7 @@ internal static class VariantTable
         Before = "before";
 
     public static IReadOnlyList<NewRow> Rows(Func<Guid> next, Guid post, Guid by, IReadOnlyCollection<DateVariant> variants) =>
-        variants.Count == 0
-            ? []
-            : [.. variants.Select(each => RowOf(next(), post, by, each)), new NewRestriction(next(), RestrictionKind.Variants)];
+        [.. variants.Select(each => RowOf(next(), post, by, each))];
 
     /// <summary>What must be written to get from the variants of one plan to those of another.</summary>
     public static List<DateVariant> Between(EventPlan before, EventPlan after) =>
@@ -31,9 +28,9 @@ internal static class VariantTable
         ];
 
     /// <summary>These latest versions of events, with their variants.</summary>
-    public static List<StoredEvent> WithVariants(DbConnection connection, ChangeFeed feed, List<StoredEvent> events)
+    public static List<StoredEvent> WithVariants(DbConnection connection, List<StoredEvent> events)
     {
-        var rows = History(connection, feed, events.FindAll(each => each.Plan.IsDated).ConvertAll(each => each.Post));
+        var rows = History(connection, events.FindAll(each => each.Plan.IsDated).ConvertAll(each => each.Post));
         var latest = RowOrder.LatestFirst(rows, row => row.Id).DistinctBy(row => (row.Post, row.Variant.Key)).ToLookup(row => row.Post);
         return events.ConvertAll(each =>
             each with
@@ -45,16 +42,11 @@ internal static class VariantTable
     }
 
     /// <inheritdoc cref="SeriesTables.Changes"/>
-    public static List<StoredVariant> History(
-        DbConnection connection,
-        ChangeFeed feed,
-        IReadOnlyCollection<Guid> posts,
-        DateTimeOffset? since = null
-    )
+    public static List<StoredVariant> History(DbConnection connection, IReadOnlyCollection<Guid> posts, DateTimeOffset? since = null)
     {
-        if (posts.Count == 0 || !feed.Has(CoreTables.EventVariant))
+        if (posts.Count == 0)
             return [];
-        var isInRound = since is { } start ? $"v.id >= 0x{Uuid7.LowestAt(start):N}" : AnswerRounds.OfEvents.Includes(feed, "v");
+        var isInRound = since is { } start ? $"v.id >= 0x{Uuid7.LowestAt(start):N}" : AnswerRounds.OfEvents.Includes("v");
         var sql = $"""
             SELECT id, post_id, author_id, extent, day, starts_at, ends_at, all_day, time_zone, place,
               repeats, every_weeks, last_date, cancelled

@@ -13,12 +13,9 @@ namespace Connect.BoardWeb.Features.Galleries;
 /// <summary>Deletes the pictures of all galleries after two questions, erases their files, and clears the cache.</summary>
 [Needs(nameof(Right.Erase))]
 [RequiresRecentSignIn]
-public sealed class DeletePicturesModel(ChannelReader channels, GalleryWriter writer, PictureErasure erasure, ConsoleClient daemon)
-    : BoardPage
+public sealed class DeletePicturesModel(ChannelReader channels, GalleryWriter writer, ConsoleClient daemon) : BoardPage
 {
     public IReadOnlyList<ChannelView> Galleries { get; private set; } = [];
-
-    public bool Erases => erasure.IsOn;
 
     public bool IsSecondQuestion => HttpMethods.IsPost(Request.Method);
 

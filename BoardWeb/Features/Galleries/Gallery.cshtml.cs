@@ -12,7 +12,7 @@ namespace Connect.BoardWeb.Features.Galleries;
 
 /// <summary>The pictures of a gallery in a grid, and the form that adds some.</summary>
 [TakesFiles]
-public sealed class GalleryModel(ChannelReader channels, GalleryOrder pictures, GalleryUploads uploads, PictureErasure erasure) : BoardPage
+public sealed class GalleryModel(ChannelReader channels, GalleryOrder pictures, GalleryUploads uploads) : BoardPage
 {
     /// <summary>The number of files that one request saves, so that it ends before the load balancer gives up. The script sends each file
     /// in a request of its own.</summary>
@@ -36,8 +36,6 @@ public sealed class GalleryModel(ChannelReader channels, GalleryOrder pictures, 
     public Replacement? Question { get; private set; }
 
     public bool MayAdd => Me is not null && ContributionRules.WhyClosed(User, Channel) is null;
-
-    public bool Erases => erasure.IsOn;
 
     public bool AsksAboutOwnPicture => Question?.Old.File.AuthorId == Me;
 

@@ -1,9 +1,7 @@
 using System.Text.Json;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 using static Connect.BoardWeb.Features.Documents.DocumentRows;
 
@@ -11,7 +9,7 @@ namespace Connect.BoardWeb.Features.Galleries;
 
 /// <summary>The queries on the documents of galleries that <see cref="DocumentStore"/> does not have. All throw
 /// <see cref="DatabaseUnavailableException"/> if the server does not answer in time.</summary>
-public sealed class GalleryTable(BoardDatabase database, ChangeFeed feed)
+public sealed class GalleryTable(BoardDatabase database)
 {
     /// <summary>The number of keys in one query, so that a large gallery stays within the deadline.</summary>
     private const int KeysAtOnce = 10_000;
@@ -114,7 +112,5 @@ public sealed class GalleryTable(BoardDatabase database, ChangeFeed feed)
         DocumentRows.Parameters(PictureEntry.CollectionOf(gallery), others);
 
     private Task<List<TRow>> ReadAsync<TRow>(string sql, object? parameters, CancellationToken cancel) =>
-        feed.Has(CoreTables.Document)
-            ? database.ReadAsync(c => c.Query<TRow>(sql, parameters).AsList(), cancel)
-            : Task.FromResult<List<TRow>>([]);
+        database.ReadAsync(c => c.Query<TRow>(sql, parameters).AsList(), cancel);
 }

@@ -29,7 +29,7 @@ public sealed class GalleryUploads(
     /// <summary>Adds a picture. If its key is in use, it gets a number. A repeated upload adds nothing.</summary>
     public async Task<FormUpload> AddAsync(ClaimsPrincipal user, ChannelView gallery, PictureUpload upload, CancellationToken cancel)
     {
-        var key = writer.NewKey(upload.Key ?? "");
+        var key = PictureKeys.Composed(upload.Key ?? "");
         if (await writer.WhyNotAsync(user, gallery, upload with { Key = key }, cancel) is { } refusal)
             return new(key, null, refusal);
         var holder = (string?)null;
@@ -45,7 +45,7 @@ public sealed class GalleryUploads(
     public async Task<FormUpload> AddOrAskAsync(ClaimsPrincipal user, ChannelView gallery, PictureUpload upload, CancellationToken cancel)
     {
         var taken = await pictures.DocumentAsync(gallery, upload.Key ?? "", cancel);
-        var key = taken?.Key ?? writer.NewKey(upload.Key ?? "");
+        var key = taken?.Key ?? PictureKeys.Composed(upload.Key ?? "");
         if (taken is not null && !GalleryWriter.MayChange(taken.Author, user))
             return new(key, null, ContributionRules.WhyClosed(user, gallery) ?? GalleryWriter.Taken);
         if (await writer.WhyNotAsync(user, gallery, upload with { Key = key }, cancel) is { } refusal)
@@ -69,7 +69,7 @@ public sealed class GalleryUploads(
         CancellationToken cancel
     )
     {
-        key = (await pictures.DocumentAsync(gallery, key, cancel))?.Key ?? writer.NewKey(key);
+        key = (await pictures.DocumentAsync(gallery, key, cancel))?.Key ?? PictureKeys.Composed(key);
         if (await writer.WhyNotAsync(user, gallery, key, isPicture: true, cancel) is { } refusal)
             return new(key, null, refusal);
         if (

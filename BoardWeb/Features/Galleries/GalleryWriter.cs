@@ -58,7 +58,7 @@ public sealed class GalleryWriter(
     public async Task<Outcome> SaveAsync(ClaimsPrincipal user, ChannelView gallery, PictureUpload upload, CancellationToken cancel)
     {
         var taken = await pictures.DocumentAsync(gallery, upload.Key ?? "", cancel);
-        upload = upload with { Key = taken?.Key ?? NewKey(upload.Key ?? "") };
+        upload = upload with { Key = taken?.Key ?? PictureKeys.Composed(upload.Key ?? "") };
         if (await WhyNotAsync(user, gallery, upload, cancel) is { } refusal)
             return refusal;
         if (taken is not null && !MayChange(taken.Author, user))
@@ -128,9 +128,6 @@ public sealed class GalleryWriter(
         await Task.Delay(GalleryReader.Lease, time, CancellationToken.None);
         await erasure.EraseClearedAsync([.. galleries.Select(gallery => gallery.Id)], by);
     }
-
-    /// <summary>The spelling of a key that is free. Nodes of earlier releases find only the exact one.</summary>
-    internal string NewKey(string key) => writes.AllHave(PictureErasure.Step) ? PictureKeys.Composed(key) : key;
 
     internal Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, ChannelView gallery, PictureUpload upload, CancellationToken cancel) =>
         WhyNotAsync(user, gallery, upload.Key!, FileKind.Of(upload.Bytes) is { IsPicture: true }, cancel);

@@ -8,13 +8,7 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Features.Galleries;
 
 /// <summary>One picture of a gallery. Its forms delete and erase it.</summary>
-public sealed class PictureModel(
-    ChannelReader channels,
-    GalleryReader pictures,
-    GalleryOrder order,
-    GalleryWriter writer,
-    PictureErasure erasure
-) : BoardPage
+public sealed class PictureModel(ChannelReader channels, GalleryReader pictures, GalleryOrder order, GalleryWriter writer) : BoardPage
 {
     public Picture Picture { get; private set; } = null!;
 
@@ -23,8 +17,6 @@ public sealed class PictureModel(
     /// <summary>The page of the gallery that shows the picture.</summary>
     public string GridAddress =>
         Picture.Gallery.KindAddress + (Neighbours.PageAfter is { } after ? QueryString.Create("after", after) : QueryString.Empty);
-
-    public bool Erases => erasure.IsOn;
 
     public bool MayDelete =>
         GalleryWriter.MayChange(Picture.File.AuthorId, User) && ContributionRules.WhyFrozen(User, Picture.Gallery) is null;

@@ -17,15 +17,8 @@ public sealed class PictureErasure(
     WriteBatcher writes
 )
 {
-    /// <summary>The schema step of the first release that erases deleted pictures. Earlier ones put a file into a gallery again without
-    /// knowing that it is being erased.</summary>
-    public const int Step = 18;
-
     /// <summary>The number of files in one transaction.</summary>
     private const int ErasedAtOnce = 200;
-
-    /// <summary>False during an upgrade. Files then stay.</summary>
-    public bool IsOn => writes.AllHave(Step);
 
     /// <summary>The decisions that erase a file.</summary>
     public static NewRow[] Rows(Func<Guid> next, Guid file, Guid by) => PostErasure.OfFile(next, file, by, DecisionReader.UnusedFile);
@@ -33,8 +26,6 @@ public sealed class PictureErasure(
     /// <summary>True if the file of a picture is to be erased when the picture leaves its gallery.</summary>
     public async Task<bool> IsLastUseAsync(Picture picture, CancellationToken cancel)
     {
-        if (!IsOn)
-            return false;
         await mentions.UpdateAsync(cancel);
         var (gallery, file) = (picture.Gallery.Id, picture.File.Id);
         return await IsOnlyInAsync([gallery], picture.File, cancel)
@@ -47,8 +38,6 @@ public sealed class PictureErasure(
     /// <summary>Erases what these galleries had before they were cleared. Another call continues after a failure.</summary>
     public async Task EraseClearedAsync(HashSet<Guid> galleries, Guid by)
     {
-        if (!IsOn)
-            return;
         // The files are erased even if the administrator does not wait for it.
         var cancel = CancellationToken.None;
         var entries = new List<PictureEntry>();

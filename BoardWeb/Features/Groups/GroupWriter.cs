@@ -69,7 +69,7 @@ public sealed class GroupWriter(
     {
         if (!user.May(Right.ChangeGroup) && await WhyNotOwnerAsync(user, id, wanted, cancel) is { } forbidden)
             return forbidden;
-        if (writes.WhyNotWritable(CoreTables.GroupMember.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         if (!await _turn.WaitAsync(MaxWait, cancel))
             throw new NodeBusyException(T["Groups.Busy"]);

@@ -39,7 +39,7 @@ public sealed class IdeaChannels(DecisionWriter decisions, WriteBatcher writes)
             return Refusal.Invalid("kind", T["ChannelKindUnknown", $"{Ideas.Name}, {Support.Name}"]);
         if (!CanChange(current))
             return Refusal.Invalid("kind", T["Ideas.KindIsFixed"]);
-        if (writes.WhyNotWritable(IdeaKinds.Step) is { } why)
+        if (writes.Closed is { } why)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
         return await decisions.SaveAsync(user, null, DecisionWriter.Text(channel.Id, ChannelKinds.Kind, current, kind));
     }

@@ -115,7 +115,7 @@ public sealed class IdeaVotes(BoardDatabase database, ChangeFeed feed, IdeaDirec
             ORDER BY id LIMIT {ReadAtOnce}
             """;
         var all = new List<Vote>();
-        for (var hasMore = feed.Has(Declaration); hasMore; )
+        for (var hasMore = true; hasMore; )
         {
             var values = new { ids = ids.ConvertAll(Ids.Bytes), after = Ids.Bytes(all.LastOrDefault().Id) };
             var rows = await database.ReadAsync(

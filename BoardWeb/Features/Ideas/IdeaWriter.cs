@@ -96,7 +96,7 @@ public sealed class IdeaWriter(
         await feed.CurrentAsync(cancel);
         // Notifications of decisions are also shown for topics that are hidden from their recipient.
         var isShown = !(topic.IsHidden || topic.IsHeld || topic.IsEmpty);
-        var tellsVoters = isShown && status is not null && writes.AllHave(IdeaKinds.VotersStep);
+        var tellsVoters = isShown && status is not null;
         var followers = tellsVoters ? await commitments.FollowersAsync(topic.Id, cancel) : [];
         // Finishing a request again takes it off the list to which a later post has brought it back.
         Change[] again =

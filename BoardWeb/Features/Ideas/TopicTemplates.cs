@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
@@ -15,9 +14,7 @@ using Dapper;
 namespace Connect.BoardWeb.Features.Ideas;
 
 /// <summary>The template of a channel. It is too long for a decision, so the decision names a row with the text.</summary>
-public sealed class TopicTemplates(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, WriteBatcher writes)
-    : ITopicTemplates,
-        IReturningWords
+public sealed class TopicTemplates(BoardDatabase database, DecisionReader decisions, WriteBatcher writes) : ITopicTemplates, IReturningWords
 {
     /// <summary>Characters. It leaves most of a post to its author.</summary>
     public const int MaxLength = 4000;
@@ -38,7 +35,7 @@ public sealed class TopicTemplates(BoardDatabase database, ChangeFeed feed, Deci
 
     public async Task<string?> OfAsync(ChannelView channel, CancellationToken cancel)
     {
-        if (!Guid.TryParse(channel.State.Text(IdeaKinds.Template), out var id) || !feed.Has(Declaration))
+        if (!Guid.TryParse(channel.State.Text(IdeaKinds.Template), out var id))
             return null;
         const string Sql = "SELECT body FROM topic_template WHERE id = @id AND channel_id = @channel";
         return await database.ReadAsync(

@@ -55,10 +55,10 @@ public sealed class AccountMerging(
     }
 
     /// <summary>The caller has checked who can do this.</summary>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or a member's release does not know merges.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     internal async Task<Outcome> SaveAsync(AccountView account, AccountView into, Guid by, string reason, CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(MergedAccounts.Step) is { } closed)
+        if (writes.Closed is { } closed)
             throw new NodeBusyException(closed);
         await feed.LatestAsync(cancel);
         if (merged.Into(account.Id)?.Id == into.Id)
@@ -70,7 +70,6 @@ public sealed class AccountMerging(
                 [
                     new NewDecision(next(), account.Id, AccountProperty.Merged, DecisionProperty.IdText(into.Id), by, reason),
                     new NewDecision(next(), into.Id, AccountProperty.Received, DecisionProperty.IdText(account.Id), by, reason),
-                    new NewRestriction(next(), MergedAccounts.Restriction),
                 ]
             )
             {

@@ -42,7 +42,7 @@ internal sealed record OldForum(Guid Id, string Program, string? Host, PathStrin
 }
 
 /// <summary>The imported forums. They are in memory, so an unknown address costs a board without them no query.</summary>
-internal sealed class OldForums(BoardDatabase database, ChangeFeed feed) : IProjection
+internal sealed class OldForums(BoardDatabase database) : IProjection
 {
     private volatile List<OldForum> _all = [];
 
@@ -62,8 +62,7 @@ internal sealed class OldForums(BoardDatabase database, ChangeFeed feed) : IProj
     public async Task ResetAsync(CancellationToken cancel)
     {
         const string Sql = "SELECT forum_id, program, address FROM old_forum GROUP BY forum_id, program, address ORDER BY MIN(id)";
-        if (feed.Has(OldTables.Forum))
-            _all = await database.ReadAsync(c => c.Query<(byte[], string, string)>(Sql).Select(ForumOf).ToList(), cancel);
+        _all = await database.ReadAsync(c => c.Query<(byte[], string, string)>(Sql).Select(ForumOf).ToList(), cancel);
     }
 
     private static OldForum ForumOf((byte[] Id, string Program, string Address) row) =>

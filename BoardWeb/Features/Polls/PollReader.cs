@@ -34,11 +34,9 @@ internal sealed class PollReader(BoardDatabase database, ChangeFeed feed, Merged
 
     public Table Source => CoreTables.Poll;
 
-    public bool CanRead => feed.Has(CoreTables.SecretVote);
-
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {
-        var polls = PollTable.Read(connection, feed, merged, posts);
+        var polls = PollTable.Read(connection, merged, posts);
         return polls.ConvertAll(found => (found.Poll.Post, (object)found.Poll));
     }
 

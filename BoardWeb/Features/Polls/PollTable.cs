@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Globalization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
@@ -51,15 +50,10 @@ internal static class PollTable
 
     /// <summary>The polls of these posts with their results, also removed ones. Each comes with the highest id of its rows and
     /// votes.</summary>
-    public static List<(Poll Poll, Guid Latest)> Read(
-        DbConnection connection,
-        ChangeFeed feed,
-        MergedAccounts merged,
-        IEnumerable<Guid> posts
-    )
+    public static List<(Poll Poll, Guid Latest)> Read(DbConnection connection, MergedAccounts merged, IEnumerable<Guid> posts)
     {
         var rows = LatestRows.Read<Row>(connection, Order, new { post = posts }).ToLookup(row => row.Post);
-        var rounds = AnswerRounds.OfPolls.Read(connection, feed, [.. rows.Select(of => of.Key)]).ToLookup(round => round.Post);
+        var rounds = AnswerRounds.OfPolls.Read(connection, [.. rows.Select(of => of.Key)]).ToLookup(round => round.Post);
         List<Poll> polls = [.. rows.Select(of => Fold(of, rounds[of.Key])).OfType<Poll>()];
         var ballots = VoteTable.Count(connection, merged, polls.FindAll(poll => poll is { IsRemoved: false, HasOnlyTotals: false }));
         return polls.ConvertAll(poll =>

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
@@ -14,7 +13,7 @@ namespace Connect.BoardWeb.Features.Polls;
 
 /// <summary>How a rewind treats the polls of other people: the earlier wording or closing time is saved again. The votes for that wording
 /// then count again.</summary>
-internal sealed class PollUndoing(PostReader posts, ChangeFeed feed, TimeProvider time) : IUndoRule
+internal sealed class PollUndoing(PostReader posts, TimeProvider time) : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
@@ -24,7 +23,7 @@ internal sealed class PollUndoing(PostReader posts, ChangeFeed feed, TimeProvide
         foreach (var post in (await posts.FindAsync(some, scope.User, cancel)).Values.Where(p => !p.IsErased && Poll.LastOf(p) is not null))
         {
             var rows = await scope.Database.ReadAsync(c => PollTable.History(c, post.Id), cancel);
-            var rounds = await scope.Database.ReadAsync(c => AnswerRounds.OfPolls.Read(c, feed, [post.Id]), cancel);
+            var rounds = await scope.Database.ReadAsync(c => AnswerRounds.OfPolls.Read(c, [post.Id]), cancel);
             foreach (var kind in rows.Where(row => !PollTable.IsTotals(row)).GroupBy(PollTable.IsClosing))
             {
                 var values = kind.Select(row => scope.ValueOf(row.Id, row.IdIn("author_id"), StateOf(row)));

@@ -7,7 +7,6 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Polls;
 
@@ -57,16 +56,13 @@ internal sealed class PollWriter(
             return Final;
         if (!isReworded && !isRescheduled)
             return await writes.WriteAsync(Write.Nothing);
-        var begins = isAnew && AnswerRounds.CanBegin(writes);
-        if (isAnew && !begins && await database.ReadAsync(c => VoteTable.HasVotes(c, post.Id, wording.IsSecret), cancel))
-            return AnswerRounds.NeedsUpgrade;
         if (isReworded && await review.ReviewEditAsync(user, before?.Text ?? "", wording.Text, cancel, new(post.Topic)) is { } refused)
             return refused with { Errors = [("choices", refused.Reason)] };
         return await WriteAsync(user, post, Changed, Rows);
 
         IEnumerable<NewRow> Rows(Func<Guid> next, Guid by)
         {
-            foreach (var row in begins ? AnswerRounds.OfPolls.Rows(next, post.Id, by) : [])
+            foreach (var row in isAnew ? AnswerRounds.OfPolls.Rows(next, post.Id, by) : [])
                 yield return row;
             if (isReworded)
                 yield return PollTable.WordingRow(next(), post.Id, by, wording);
@@ -122,7 +118,7 @@ internal sealed class PollWriter(
 
     private async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, PostView post)
     {
-        if (writes.WhyNotWritable(CoreTables.Poll.Step) is { } busy)
+        if (writes.Closed is { } busy)
             throw new NodeBusyException(busy);
         var why = PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, CancellationToken.None);
         return why is null ? null : Refusal.Forbidden(why);

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.Node.Database;
@@ -14,7 +13,7 @@ namespace Connect.BoardWeb.Features.Polls;
 
 /// <summary>Adds the results of closed secret polls to the export of the board, which contains none of their votes. It names all
 /// open ones, also those without a vote: otherwise it would tell when the first one is cast.</summary>
-internal sealed class SecretTotals(ChangeFeed feed, MergedAccounts merged, TimeProvider time) : IExportPart
+internal sealed class SecretTotals(MergedAccounts merged, TimeProvider time) : IExportPart
 {
     /// <summary>The number of polls whose votes one statement counts.</summary>
     private const int PagePolls = 20;
@@ -31,13 +30,10 @@ internal sealed class SecretTotals(ChangeFeed feed, MergedAccounts merged, TimeP
 
     public (IReadOnlyList<NewRow> Rows, Guid? Next) Read(DbConnection connection, Guid after, ISet<(string Field, Guid Id)> lacking)
     {
-        if (
-            !feed.Has(CoreTables.SecretVote)
-            || connection.Query<byte[]>(Sql, new { after = Ids.Bytes(after) }).AsList() is not [.., var last] posts
-        )
+        if (connection.Query<byte[]>(Sql, new { after = Ids.Bytes(after) }).AsList() is not [.., var last] posts)
             return ([], null);
         var now = time.GetUtcNow();
-        var byClosed = PollTable.Read(connection, feed, merged, posts.Select(Ids.Of)).ToLookup(found => found.Poll.IsClosedAt(now));
+        var byClosed = PollTable.Read(connection, merged, posts.Select(Ids.Of)).ToLookup(found => found.Poll.IsClosedAt(now));
         lacking.UnionWith(byClosed[false].Where(found => !found.Poll.IsRemoved).Select(found => ("openSecretPolls", found.Poll.Post)));
         var rows =
             from found in byClosed[true]

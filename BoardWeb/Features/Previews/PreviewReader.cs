@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Security.Claims;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
@@ -22,13 +21,8 @@ public sealed record ShownPreview(StoredPreview Row, string Address, string Site
 
 /// <summary>Decides which addresses of a post get previews, for fetching and for showing. Rows are read with their posts, so pages without
 /// a preview need no statement.</summary>
-public sealed class PreviewReader(
-    PreviewSwitch previews,
-    TopicDirectory directory,
-    BoardSettingsReader board,
-    ChangeFeed feed,
-    NodeSettings settings
-) : IPostPart
+public sealed class PreviewReader(PreviewSwitch previews, TopicDirectory directory, BoardSettingsReader board, NodeSettings settings)
+    : IPostPart
 {
     private readonly string? _ownHost = Uri.TryCreate(settings.Web.PublicUrl, UriKind.Absolute, out var url) ? url.IdnHost : null;
 
@@ -38,8 +32,6 @@ public sealed class PreviewReader(
     public Type? BelowOf(PostView post) => post.DetailOf<ShownPreview>() is null ? null : typeof(PreviewCards);
 
     public Table Source => CoreTables.LinkPreview;
-
-    public bool CanRead => feed.Has(CoreTables.LinkPreview);
 
     /// <summary>The reader with the fewest rights who can open the board.</summary>
     private Viewer Everybody => Viewer.Guest with { IsMember = board.Current.Entry.MembersOnly };

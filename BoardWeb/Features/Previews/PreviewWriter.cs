@@ -43,7 +43,7 @@ public sealed class PreviewWriter(
     public async Task CompleteAsync(Guid subject, CancellationToken cancel)
     {
         var post = await CurrentAsync(subject, cancel) ?? (await posts.AfterAsync(subject, null, 1, Viewer.Staff, cancel)).FirstOrDefault();
-        if (post is null || writes.WhyNotWritable(CoreTables.LinkPreview.Step) is not null)
+        if (post is null || writes.Closed is not null)
             return;
         foreach (var address in MissingIn(post))
         {

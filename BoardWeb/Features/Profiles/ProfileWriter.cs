@@ -39,7 +39,7 @@ public sealed class ProfileWriter(
     public static bool MayChange(ClaimsPrincipal user, AccountView account) => !account.IsClosed && user.May(Right.EditProfile, account);
 
     /// <summary>Repeating a call changes nothing.</summary>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or a member's release cannot show new names.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> ChangeAsync(ClaimsPrincipal user, AccountView account, ProfileChange change, CancellationToken cancel)
     {
         if (!MayChange(user, account))
@@ -57,7 +57,7 @@ public sealed class ProfileWriter(
             && last.ById != account.Id
         )
             about = "";
-        if (name is not null && writes.WhyNotWritable(Erasure.StepOf(Erasure.Account)) is { } why)
+        if (name is not null && writes.Closed is { } why)
             throw new NodeBusyException(why);
         var refusal = Refusal.OfFields(
             ("name", name is null ? null : AccountName.Fault(name) ?? await FaultAsync(user, name, default, cancel)),
@@ -79,10 +79,8 @@ public sealed class ProfileWriter(
             var (by, reason) = (Identity.AccountOf(user)!.Value, change.Reason ?? "");
             if (about is not null)
                 yield return new NewDecision(next(), account.Id, DecisionProperty.About, about, by, reason);
-            if (name is null)
-                yield break;
-            yield return new NewDecision(next(), account.Id, DecisionProperty.Name, NameQueries.ValueOf(name), by, reason);
-            yield return new NewRestriction(next(), NewRestriction.Names);
+            if (name is not null)
+                yield return new NewDecision(next(), account.Id, DecisionProperty.Name, NameQueries.ValueOf(name), by, reason);
         }
     }
 

@@ -61,7 +61,7 @@ public sealed class PushDeviceWriter(PushDevices devices, VapidKeys keys, WriteB
 
     private void ThrowIfNotWritable()
     {
-        if (writes.WhyNotWritable(CoreTables.PushDevice.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
     }
 }

@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Publishing.Gate;
@@ -9,8 +8,7 @@ using Dapper;
 namespace Connect.BoardWeb.Features.Removals;
 
 /// <summary>The end of a removal brings posts back into their topics, and pictures and rides into their channels.</summary>
-internal sealed class ReturningPosts(DecisionReader decisions, ClosedAccounts authors, BoardDatabase database, ChangeFeed feed)
-    : IReturningWords
+internal sealed class ReturningPosts(DecisionReader decisions, ClosedAccounts authors, BoardDatabase database) : IReturningWords
 {
     public async IAsyncEnumerable<(Guid Topic, Guid Gone)> OfAsync(Guid subject, string kind, string value)
     {
@@ -24,8 +22,6 @@ internal sealed class ReturningPosts(DecisionReader decisions, ClosedAccounts au
         foreach (var post in await database.ReadAsync(c => StoredRows.OfPosts(c, some.Select(row => row.Id))))
             if (places.Add(post.Place))
                 yield return (post.Place, removal.Id);
-        if (!feed.Has(CoreTables.Document))
-            yield break;
         await foreach (var some in authors.FindAsync(CoreTables.Document, [subject], "x.collection LIKE '%:%'", CancellationToken.None))
         foreach (var collection in await CollectionsAsync(some.ConvertAll(row => Ids.Bytes(row.Id))))
             if (Guid.TryParse(collection.Split(':')[^1], out var channel) && places.Add(channel))

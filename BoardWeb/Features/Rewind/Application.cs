@@ -20,7 +20,7 @@ internal sealed record Application(Guid Account, Decision? Refusal)
         return refusal is not null || Standings.IsApplication(then.State[DecisionProperty.Role]) ? new(account.Id, refusal) : null;
     }
 
-    /// <summary>The administrator's decision, and rows that repeat the application and its refusal as every release reads them.</summary>
+    /// <summary>The administrator's decision, and rows that repeat the application and its refusal.</summary>
     public void Restore(UndoWork work)
     {
         work.Plan.Changes.Add(new(Account, DecisionProperty.Role, Roles.Reader));

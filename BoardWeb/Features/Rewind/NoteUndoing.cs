@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
@@ -9,12 +8,10 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.Rewind;
 
 /// <summary>Notes about people, which are not in the log. Those about the user are left out, because nobody may learn of them.</summary>
-internal sealed class NoteUndoing(AccountReader accounts, PersonNotes notes, ChangeFeed feed) : IUndoRule
+internal sealed class NoteUndoing(AccountReader accounts, PersonNotes notes) : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.PersonNote))
-            return [];
         var sql = $"""
             SELECT x.id, x.account_id, x.note_id, x.author_id, x.body FROM person_note x
             WHERE (x.account_id, x.note_id) IN (SELECT o.account_id, o.note_id FROM person_note o WHERE {scope.Covers("o")})

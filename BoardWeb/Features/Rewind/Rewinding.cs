@@ -13,7 +13,6 @@ using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -125,7 +124,7 @@ public sealed class Rewinding(
     private List<Guid> EverOfChannels(DbConnection connection)
     {
         var named = EverNamed(connection, NamedPeople.OfModerators);
-        if (named.Count == 0 || !feed.Has(CoreTables.GroupMember))
+        if (named.Count == 0)
             return named;
         var sql = $"SELECT DISTINCT account_id FROM group_member WHERE group_id IN ({string.Join(',', named.Select(id => $"0x{id:N}"))})";
         return [.. named, .. connection.QueryOnce<byte[]>(sql).Select(Ids.Of)];

@@ -25,7 +25,7 @@ public sealed record RideEvent(string Action)
         Edit = "edit",
         Erase = "erase";
 
-    /// <summary>For a request: the revision of the offer that its node had. Earlier releases write none.</summary>
+    /// <summary>For a request: the revision of the offer that its node had. Old rows have none.</summary>
     public Guid? Seen { get; init; }
 
     /// <summary>For an edit: the number of seats before it.</summary>

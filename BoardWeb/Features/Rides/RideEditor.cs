@@ -33,10 +33,6 @@ public sealed class RideEditor(
     /// <summary>How often one ride can be changed. Each edit notifies all passengers, and is read with the ride.</summary>
     public const int MaxEdits = 30;
 
-    /// <summary>The schema step of the first release that knows edits. Earlier ones read the latest offer as if it were the only one, and
-    /// the departure in the id.</summary>
-    private const int Step = 18;
-
     /// <summary>The departure as forms and the API show it.</summary>
     public static string DepartureOf(Ride ride) => ride.Departure.ToString(RideWriter.TimeFormat, CultureInfo.InvariantCulture);
 
@@ -100,7 +96,7 @@ public sealed class RideEditor(
         return (ride with { Departure = departure, Offer = offer }, fault);
     }
 
-    private Refusal? WhyNotNow(Ride ride, Ride edited, Guid? version)
+    private static Refusal? WhyNotNow(Ride ride, Ride edited, Guid? version)
     {
         if (version is not null && version != ride.Version)
             return Refusal.Conflict(T["Ride.Changed"]);
@@ -108,11 +104,7 @@ public sealed class RideEditor(
             return Refusal.Invalid("seats", T.Count("Ride.SeatsBooked", ride.Passengers.Count));
         if (ride.Edits >= MaxEdits)
             return Refusal.Conflict(T["Ride.TooManyEdits", MaxEdits]);
-        // An earlier release would decide all requests again with the new seats. That gives the same only if all of them still have a seat.
-        var keepsSeating = edited.Offer.Seats == ride.Offer.Seats || ride.Requests.Values.Sum() == ride.Passengers.Count;
-        return writes.AllHave(Step) || (keepsSeating && edited.Departure == ride.Departure)
-            ? null
-            : new(StatusCodes.Status503ServiceUnavailable, T["Ride.EditNeedsUpgrade"]);
+        return null;
     }
 
     private static DocumentChange ChangeOf(Guid channel, Ride ride, Ride edited)

@@ -40,7 +40,7 @@ public sealed record RideNotice(NoticeKind Kind, string RideId, Guid Cause, Guid
     /// <summary>The notifications that a ride needs, also those that were written already.</summary>
     public static List<RideNotice> Of(Ride ride)
     {
-        // Earlier releases write the first two kinds too, with the id of the request.
+        // The first two kinds have the id of the request, as in old rows, so that nobody is told twice.
         List<RideNotice> due = [.. ride.Refused.Select(r => ToPassenger(SeatLost, r, r.Id))];
         if (ride.IsCancelled)
         {

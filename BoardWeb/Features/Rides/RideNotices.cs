@@ -32,7 +32,7 @@ public sealed class RideNotices(ChangeFeed feed, RideReader rides, ChannelReader
 
     private async Task<TimeSpan?> CheckAsync(CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(CoreTables.Document.Step) is not null)
+        if (writes.Closed is not null)
             return Pause;
         var now = feed.Versions.Now;
         foreach (var channel in await channels.OfKindAsync(RidesFeature.Kind, Identity.Staff, cancel))

@@ -22,7 +22,6 @@ internal sealed class Coauthors(
     FileReader files,
     NewMembers members,
     BoardDatabase database,
-    WriteBatcher writes,
     EditTurns turns,
     ReplacedEdits replaced
 ) : ICoauthors
@@ -73,8 +72,6 @@ internal sealed class Coauthors(
     /// <summary>In every post, for <see cref="LateTicks"/>.</summary>
     public async ValueTask<Func<Guid, IEnumerable<NewRow>>> PlanTickAsync(PostView post, CancellationToken cancel)
     {
-        if (!writes.AllHave(EditParents.Declaration.Step))
-            return _ => [];
         var parent = SharingDirectory.HasCopies(post)
             ? (await database.ReadAsync(c => PostFamilies.Of(c, [post.Id]), cancel)).GetValueOrDefault(post.Id)?.Edit
             : post.State.Edit;

@@ -24,7 +24,7 @@ internal sealed class EditTurns(RingLocks ring)
             $"{post}",
             async () =>
             {
-                if (!isShared || !ring.AreAvailable)
+                if (!isShared)
                     return await edit(false);
                 await using var held = (await ring.TakeAsync(Posts, $"{post}", WaitForRing, majority: false, cancel)).Held;
                 return await edit(held is not null);

@@ -54,7 +54,7 @@ public sealed class SharedPostChecks(
 
     public async Task LookAsync(CancellationToken cancel)
     {
-        if ((_changed.IsEmpty && !_lacksTicked) || writes.WhyNotWritable(SharedPostKinds.Step) is not null)
+        if ((_changed.IsEmpty && !_lacksTicked) || writes.Closed is not null)
             return;
         if (_lacksTicked)
             await AddTickedAsync(cancel);

@@ -26,15 +26,13 @@ public sealed class SharingWriter(SharingDirectory sharing, TopicLocks locks, Wr
             ?? (shares ? await locks.WhyLockedAsync(post.Topic, user, cancel) : null);
     }
 
-    /// <exception cref="NodeBusyException">The node accepts no writes, or a member's release does not know shared posts.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> SetAsync(ClaimsPrincipal user, PostView post, bool shares, CancellationToken cancel)
     {
         if (await WhyNotAsync(user, post, shares, cancel) is { } why)
             return Refusal.Forbidden(why);
         if (shares == await sharing.IsSharedNowAsync(post, cancel))
             return await writes.WriteAsync(Write.Nothing);
-        if (shares && writes.WhyNotWritable(SharedPostKinds.Step) is { } notYet)
-            throw new NodeBusyException(notYet);
 
         var (me, value) = (Identity.AccountOf(user)!.Value, shares ? Values.Yes : "");
         var write = new Write(next => [.. PostPermissions.Decided(next, post, SharedPostKinds.Shared, value, me, "")])

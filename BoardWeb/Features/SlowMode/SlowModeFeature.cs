@@ -5,7 +5,7 @@ using Connect.BoardWeb.Publishing;
 
 namespace Connect.BoardWeb.Features.SlowMode;
 
-/// <summary>Members wait between their posts in a topic (docs/use/moderation.md). The right, the log, undoing, repair, export and upgrades
+/// <summary>Members wait between their posts in a topic (docs/use/moderation.md). The right, the log, undoing, repair and export
 /// follow from the declaration of <see cref="Node.Decisions.TopicKinds.SlowMode"/>.</summary>
 internal sealed class SlowModeFeature : Feature
 {

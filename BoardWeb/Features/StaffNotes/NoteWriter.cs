@@ -25,8 +25,7 @@ public sealed class NoteWriter(TopicReader topics, ChannelReader channels, Posti
 
     /// <param name="key">Makes a retry safe. Null if the client sent none.</param>
     /// <param name="marksRead">As in <see cref="Posting.ReplyAsync"/>.</param>
-    /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time, or a member has an earlier
-    /// release.</exception>
+    /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<PostingResult> WriteAsync(
         ClaimsPrincipal user,
         Guid id,

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.StaffNotes;
 
-/// <summary>The form for a note. Its address is not below the topic's, where an earlier release would post the text as a reply.</summary>
+/// <summary>The form for a note.</summary>
 [TakesFiles]
 public sealed class StaffNoteModel(TopicReader topics, NoteWriter notes) : WritingPage
 {

@@ -82,8 +82,6 @@ public sealed class TagDirectory : IProjection, ITopicPart
 
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
-        if (!_feed.Has(CoreTables.TopicTag))
-            return;
         var rows = changes.ToLookup(change => change.Table);
         var decided = rows[CoreTables.Decision].ToLookup(row => row.TextIn("property"), row => row.IdIn("subject_id"));
         var mayDiffer =
@@ -111,8 +109,6 @@ public sealed class TagDirectory : IProjection, ITopicPart
 
     public async Task ResetAsync(CancellationToken cancel)
     {
-        if (!_feed.Has(CoreTables.TopicTag))
-            return;
         var (table, all) = (new TagTable(await _database.ReadAsync(Changes, cancel)), new List<Tagging>());
         for (Guid? last = Guid.Empty; last is { } after; )
         {

@@ -4,12 +4,11 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Tags;
 
 /// <summary>Renames, merges and removes tags, and undoes that. Each is one decision, and no row of a topic changes.</summary>
-/// <remarks>Each method throws <see cref="NodeBusyException"/> during an upgrade.</remarks>
+/// <remarks>Each method throws <see cref="NodeBusyException"/> if the node accepts no writes.</remarks>
 public sealed class TagModeration(TagDirectory tags, DecisionWriter decisions, WriteBatcher writes)
 {
     /// <summary>If a tag has the new name already, the two become one.</summary>
@@ -59,7 +58,7 @@ public sealed class TagModeration(TagDirectory tags, DecisionWriter decisions, W
 
     private Task<WriteResult> DecideAsync(ClaimsPrincipal user, string? reason, Change change)
     {
-        if (writes.WhyNotWritable(CoreTables.TopicTag.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         return decisions.DecideAsync(user, reason, [change with { After = tags.Known.LatestChange }]);
     }

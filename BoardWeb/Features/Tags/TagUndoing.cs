@@ -8,7 +8,6 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Tags;
 
@@ -17,7 +16,7 @@ internal sealed class TagUndoing(TagDirectory tags, TagModeration moderation, Ta
     : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel) =>
-        feed.Has(CoreTables.TopicTag) ? [.. await OfChangesAsync(scope, cancel), .. await OfTopicsAsync(scope, cancel)] : [];
+        [.. await OfChangesAsync(scope, cancel), .. await OfTopicsAsync(scope, cancel)];
 
     private async Task<List<UndoStep>> OfChangesAsync(UndoScope scope, CancellationToken cancel)
     {

@@ -61,7 +61,7 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
             return refusal;
         if (await locks.WhyTopicIsFixedAsync(topic, user, cancel) is { } locked)
             return Refusal.Forbidden(locked);
-        if (writes.WhyNotWritable(CoreTables.TopicTag.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         var known = await SharedWithAsync(topic.Channel, user, cancel);
         var (table, me) = (known.Table, Identity.AccountOf(user)!.Value);

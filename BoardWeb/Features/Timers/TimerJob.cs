@@ -5,7 +5,6 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations;
-using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Timers;
 
@@ -27,7 +26,7 @@ internal sealed class TimerJob(
 
     private async Task RunAsync(CancellationToken cancel)
     {
-        if (!sender.IsThisNode || writes.WhyNotWritable(TimerKinds.Step) is not null)
+        if (!sender.IsThisNode || writes.Closed is not null)
             return;
         var now = time.GetUtcNow();
         foreach (var some in (await due.FindAsync(now, cancel)).Chunk(AtOnce))

@@ -9,7 +9,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Timers;
 
-/// <summary>Locks or unpins a topic later (docs/use/timers.md). The log, undoing, repair, export and upgrades follow from
+/// <summary>Locks or unpins a topic later (docs/use/timers.md). The log, undoing, repair and export follow from
 /// <see cref="TimerKinds"/>.</summary>
 internal sealed class TimersFeature : Feature
 {

@@ -44,8 +44,6 @@ public sealed class ViewDirectory(BoardDatabase database, ViewTable table, ViewC
 
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.ViewCount))
-            return;
         var (waiting, imported) = (_changed.Count, new HashSet<Guid>());
         foreach (var row in changes)
             if (row.Table == CoreTables.ViewCount)
@@ -67,7 +65,7 @@ public sealed class ViewDirectory(BoardDatabase database, ViewTable table, ViewC
     public Task ResetAsync(CancellationToken cancel)
     {
         _day = Today;
-        _pass = feed.Has(CoreTables.ViewCount) ? new(Guid.Empty, [.. _sums.Keys]) : null;
+        _pass = new(Guid.Empty, [.. _sums.Keys]);
         return ReadPartAsync();
     }
 

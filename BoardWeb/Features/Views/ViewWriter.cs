@@ -72,7 +72,7 @@ public sealed class ViewWriter(
         var due = counter.Unsaved.Where(each => each.Value >= share * saved.Known.GetValueOrDefault(each.Key).Total);
         foreach (var some in due.OrderByDescending(each => (each.Value, each.Key)).Take(limit).Chunk(RowsAtOnce))
         {
-            if (cancel.IsCancellationRequested || writes.WhyNotWritable(CoreTables.ViewCount.Step) is not null)
+            if (cancel.IsCancellationRequested || writes.Closed is not null)
                 return;
             var rows = new List<object?[]>();
             // In a private conversation, the number would tell that the other person has read it.

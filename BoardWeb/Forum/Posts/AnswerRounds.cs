@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
@@ -49,9 +48,9 @@ internal sealed class AnswerRounds(string part)
     }
 
     /// <summary>Oldest first.</summary>
-    public List<AnswerRound> Read(DbConnection connection, ChangeFeed feed, IReadOnlyCollection<Guid> posts)
+    public List<AnswerRound> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {
-        if (posts.Count == 0 || !feed.Has(CoreTables.AnswerRound))
+        if (posts.Count == 0)
             return [];
         var sql = $"""
             SELECT id, post_id, answers_from FROM answer_round
@@ -63,10 +62,8 @@ internal sealed class AnswerRounds(string part)
     }
 
     /// <summary>An SQL condition: the answer with this alias was given in the present round.</summary>
-    public string Includes(ChangeFeed feed, string answer)
+    public string Includes(string answer)
     {
-        if (!feed.Has(CoreTables.AnswerRound))
-            return "TRUE";
         var start = Order.OfLatest("o.answers_from", "o", $"o.post_id = {answer}.post_id AND o.part = '{part}'", "FORCE INDEX (by_post)");
         return $"CAST(CONV(HEX(LEFT({answer}.id, 6)), 16, 10) AS UNSIGNED) >= COALESCE(({start}), 0)";
     }

@@ -1,11 +1,9 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.Node.Database;
 using Connect.Node.Settings;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Alerts;
 
@@ -16,7 +14,6 @@ public sealed class AlertDelivery(
     MailComposer composer,
     MailSender mails,
     WebhookSender hooks,
-    WriteBatcher writes,
     NodeSettings settings,
     Uuid7 ids,
     TimeProvider time,
@@ -103,9 +100,7 @@ public sealed class AlertDelivery(
         else
             log.LogWarning("Webhook {Webhook} at {Host} did not accept an alert: {Reason}", hook.Id, hook.Host, answer.Note);
         // The slow attempts can go on for years, and would each add a row.
-        var isListed = answer.IsAccepted || sending.Attempts < MaxAttempts;
-        // An earlier release would count failed warnings against the webhook, and disable it.
-        if (isListed && (!alert.IsWarning || writes.AllHave(CoreTables.SentAlert.Step)))
+        if (answer.IsAccepted || sending.Attempts < MaxAttempts)
             await RecordAsync(sending, hook, answer);
         return !answer.IsAccepted;
     }

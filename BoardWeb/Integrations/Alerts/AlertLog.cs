@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Tables;
@@ -9,7 +8,7 @@ namespace Connect.BoardWeb.Integrations.Alerts;
 
 /// <summary>Shares <see cref="SentAlerts"/> with the other nodes and with the next start. It never fails because of the database server:
 /// an alert is then sent twice, at worst.</summary>
-public sealed class AlertLog(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, ILogger<AlertLog> log)
+public sealed class AlertLog(BoardDatabase database, WriteBatcher writes, ILogger<AlertLog> log)
 {
     /// <summary>The latest rows that are read. A finding that lasts gets a new one every week.</summary>
     private const int MaxRows = 500;
@@ -18,8 +17,6 @@ public sealed class AlertLog(BoardDatabase database, ChangeFeed feed, WriteBatch
 
     public async Task<IReadOnlyList<AlertNote>> ReadAsync(CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.SentAlert))
-            return [];
         const string Columns = "severity, about, kind, reason_hash, title, lasts, sender, sent_at";
         var sql = $"SELECT {Columns} FROM sent_alert ORDER BY id DESC LIMIT {MaxRows}";
         try
@@ -45,7 +42,7 @@ public sealed class AlertLog(BoardDatabase database, ChangeFeed feed, WriteBatch
     /// <returns>False if they must be saved later.</returns>
     public async Task<bool> SaveAsync(IReadOnlyList<AlertNote> notes)
     {
-        if (writes.WhyNotWritable(CoreTables.SentAlert.Step) is not null)
+        if (writes.Closed is not null)
             return false;
         try
         {

@@ -109,8 +109,7 @@ public sealed class BoardExport(
         {
             if (table.Export is null || table == CoreTables.FilePart || !feed.Has(table) || (author is not null && table.Owner is null))
                 continue;
-            // Before the schema step of private places, everything is shared.
-            var isShared = (author is null || onlyShared) && feed.Has(CoreTables.FileUse);
+            var isShared = author is null || onlyShared;
             var which = ExportQuery.Where(table, author is not null, isShared) + Spared(table, isShared);
             // Without a proof, a merged account adds only rows that an administrator's export has too.
             foreach (var others in mergedParts.GroupBy(part => onlyShared || merged.Into(part, isPrivate: true)?.Id != author))

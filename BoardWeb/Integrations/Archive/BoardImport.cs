@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Text.Json;
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
@@ -11,8 +10,6 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Publishing;
 using Connect.Node.Database;
-using Connect.Node.Decisions;
-using Connect.Node.Files;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -124,8 +121,8 @@ public sealed class BoardImport(
             missing.Remove(row);
             refused.Add(new(rows[(row.Table, row.Id)].Line, LocalConversations.Refusal));
         }
-        // Refusing only the line of a decision would import what it restricts without it.
-        if (missing.Exists(row => !writes.AllHave(StepOf(row))))
+        // Refusing only such a line could import what it restricts without it.
+        if (missing.Exists(row => !writes.AllHave(row.Table.Step)))
             throw new FormatException(T["NeedsUpgrade"]);
         refused.Sort((a, b) => a.Line - b.Line);
         if (missing.Count == 0 || onlyChecks)
@@ -136,10 +133,9 @@ public sealed class BoardImport(
         var topics = await database.ReadAsync(c => TopicsOf(c, missing), cancel);
         var grown = await database.ReadAsync(c => GrownTopics.Of(c, decisions, missing), cancel);
         var logged = await database.ReadAsync(c => ImportedAuthors.ToLog(feed, c, missing, by, time.GetUtcNow()), cancel);
-        var merges = writes.AllHave(MergedAccounts.Step) ? await database.ReadAsync(c => UnusedDefaults.Merges(c, missing), cancel) : [];
-        logged.AddRange(merges);
+        logged.AddRange(await database.ReadAsync(c => UnusedDefaults.Merges(c, missing), cancel));
         logged.AddRange(await database.ReadAsync(c => ImportedEntry.Decisions(c, decisions, missing), cancel));
-        if (hadFormulas is { } isOn && isOn != board.Current.HasFormulas && writes.AllHave(SettingKinds.FormulasStep))
+        if (hadFormulas is { } isOn && isOn != board.Current.HasFormulas)
             logged.AddRange(await database.ReadAsync(c => UnusedDefaults.SwitchOfFormulas(c, isOn), cancel));
         var uploads = await contents.OfAsync(missing, cancel);
         using var acting = (ActorScope.Current with { Job = Actor.Import }).Begin();
@@ -149,8 +145,6 @@ public sealed class BoardImport(
                     .. topics.Select(t => new NewImportNote(grown.Contains(t) ? IdMarks.With(next(), NewImportNote.OfImport) : next(), t)),
                     .. logged.Select(entry => new NewDecision(next(), entry.Account, entry.Property, entry.Value, by, "")),
                     .. unused.SelectMany(channel => UnusedDefaults.Deletion(next, channel, by)),
-                    .. missing.Select(RestrictionOf).Distinct().SelectMany(kind => NewRestriction.Of(writes, next, kind)),
-                    .. NewRestriction.Of(writes, next, merges.Count > 0 ? MergedAccounts.Restriction : null),
                     .. uploads.Select(upload => upload.Content.PlaceRow(next(), upload.LastPart)),
                     .. missing,
                 ]
@@ -158,30 +152,6 @@ public sealed class BoardImport(
         );
         return new(missing.Count, known, refused, result);
     }
-
-    private static DecisionKind? KindOf(NewRow row) => row.Table == CoreTables.Decision ? DecisionKinds.Of((string)row["property"]!) : null;
-
-    /// <summary>What an earlier release would ignore in the row; null if nothing.</summary>
-    private static string? RestrictionOf(NewRow row) =>
-        row switch
-        {
-            _ when row.Table == CoreTables.CalendarAddress => RestrictionKind.Calendars,
-            _ when row.Table == CoreTables.AnswerRound => RestrictionKind.Rounds,
-            _ when row.Table == CoreTables.TopicEvent => RestrictionKind.Events,
-            _ when row.Table == CoreTables.EventSeries => RestrictionKind.Series,
-            _ when row.Table == CoreTables.EventVariant => RestrictionKind.Variants,
-            _ => KindOf(row)?.RestrictionOf((string)row["value"]!),
-        };
-
-    /// <summary>Members without this schema step would show what the row hides.</summary>
-    private static int StepOf(NewRow row) =>
-        IsLaterFile(row) ? CoreTables.ContentPlace.Step : Math.Max(row.SchemaStep, KindOf(row)?.StepOf((string)row["value"]!) ?? 0);
-
-    /// <summary>A file or a part that earlier releases cannot serve.</summary>
-    private static bool IsLaterFile(NewRow row) =>
-        row.Table == CoreTables.File
-            ? (long)row["size"]! > FileRules.MaxBytes || FileKind.Named((string)row["type"]!)?.NeedsUpgrade(0) == true
-            : row.Table == CoreTables.FilePart && (long)row["number"]! >= FileRules.PartsOf(FileRules.MaxBytes);
 
     private ImportedRow Row(JsonElement item)
     {
@@ -195,15 +165,9 @@ public sealed class BoardImport(
         // A row with a time in the future would win over all later changes.
         if (Uuid7.TimeOf(id) > time.GetUtcNow())
             throw new RefusedException("The time in 'id' is in the future.");
-        // Refusing only this line would import the earlier answers without what hides them.
-        if (table == CoreTables.AnswerRound && !writes.AllHave(table.Step))
-            throw new FormatException(T["NeedsUpgrade"]);
         try
         {
-            var row = ArchivedObject.Read(table, id, item);
-            return writes.AllHave(table == CoreTables.Decision ? row.SchemaStep : StepOf(row))
-                ? row
-                : throw new RefusedException(T["NeedsUpgrade"]);
+            return ArchivedObject.Read(table, id, item);
         }
         catch (FormatException e)
         {

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Tables;
 using Dapper;
@@ -19,14 +18,13 @@ internal sealed class ContentClaims
     private readonly ILookup<Guid, (Guid File, long Size)> _files;
 
     /// <param name="contents">At least one.</param>
-    public ContentClaims(DbConnection connection, ChangeFeed feed, IEnumerable<Guid> contents)
+    public ContentClaims(DbConnection connection, IEnumerable<Guid> contents)
     {
         var wanted = new { ids = contents.Distinct().Select(Ids.Bytes).ToList(), importer = Ids.Bytes(Importer) };
-        var closed = $"SELECT DISTINCT content_id FROM file_part WHERE content_id IN @ids AND node <> {ImportedRow.Origin}";
-        if (feed.Has(CoreTables.ContentPlace))
-            closed +=
-                " UNION SELECT content_id FROM content_place WHERE content_id IN @ids"
-                + " UNION SELECT content_id FROM upload WHERE content_id IN @ids AND NOT (author_id <=> @importer)";
+        var closed =
+            $"SELECT DISTINCT content_id FROM file_part WHERE content_id IN @ids AND node <> {ImportedRow.Origin}"
+            + " UNION SELECT content_id FROM content_place WHERE content_id IN @ids"
+            + " UNION SELECT content_id FROM upload WHERE content_id IN @ids AND NOT (author_id <=> @importer)";
         _closed.UnionWith(connection.Query<byte[]>(closed, wanted).Select(Ids.Of));
         var files = connection
             .Query<(byte[] Content, byte[] File, long Size, long Node)>(

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Publishing.Files.Stores;
@@ -12,7 +11,7 @@ using Dapper;
 namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>The contents of files as the parts of an export, from either store.</summary>
-public sealed class ExportedContents(BoardDatabase database, ChangeFeed feed, FileReader files, ContentStores stores, NodeSettings settings)
+public sealed class ExportedContents(BoardDatabase database, FileReader files, ContentStores stores, NodeSettings settings)
 {
     /// <summary>The number of parts in a page: 1 MiB. Each page is a request of its own, so no store waits for a slow client.</summary>
     private const int PageParts = 16;
@@ -37,7 +36,7 @@ public sealed class ExportedContents(BoardDatabase database, ChangeFeed feed, Fi
             return [];
         var complete = await files.CompleteAsync(named.ConvertAll(one => one.Content), cancel);
         // Earlier releases have imported documents that name the content of any file.
-        var claims = await database.ReadAsync(c => new ContentClaims(c, feed, named.Select(one => one.Content.Id)), cancel);
+        var claims = await database.ReadAsync(c => new ContentClaims(c, named.Select(one => one.Content.Id)), cancel);
         return
         [
             .. named

@@ -43,7 +43,7 @@ internal static class ImportedAuthors
         [
             .. added.Where(IsTaken).Select(r => (r.Id, AccountProperty.Homonym, "")),
             .. Unlogged(DecisionProperty.Imported, authors.Except([by]), Delegation.IsUsed(feed))
-                .Union(Unlogged(DecisionProperty.Imported, existing, feed.Has(CoreTables.Participant) ? hasMessages : "FALSE")),
+                .Union(Unlogged(DecisionProperty.Imported, existing, hasMessages)),
             .. Unlogged(AccountProperty.ImportedSignIn, opened.Count > 0 ? [by] : [], "TRUE"),
             .. opened
                 .GroupBy(r => r.Table, r => r.IdIn("account_id"))

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
@@ -22,7 +21,6 @@ public sealed record ImportedContent(string State, string? Key = null, int Piece
 /// refused file expires like any unfinished upload.</summary>
 public sealed class ImportedContents(
     BoardDatabase database,
-    ChangeFeed feed,
     WriteBatcher writes,
     ContentStores stores,
     BucketStore bucket,
@@ -38,7 +36,7 @@ public sealed class ImportedContents(
     public bool GoToBucket => stores.Current == bucket;
 
     /// <summary>The size of the largest file that can be imported now.</summary>
-    public long MaxBytes => writes.AllHave(CoreTables.ContentPlace.Step) ? stores.Current.MaxBytes : FileRules.MaxBytes;
+    public long MaxBytes => stores.Current.MaxBytes;
 
     /// <summary>Those that are allowed as downloads.</summary>
     public IReadOnlyList<string> Endings => settings.Current.Files.Endings;
@@ -118,7 +116,7 @@ public sealed class ImportedContents(
         var (isAwaited, lastPart) = await database.ReadAsync(
             c =>
             {
-                var claims = new ContentClaims(c, feed, [open.Id]);
+                var claims = new ContentClaims(c, [open.Id]);
                 return (!claims.IsClosed(open.Id) && claims.FilesOf(open.Id).Any(file => file.Size == open.Size), LastPart(c, open.Id));
             },
             cancel
@@ -128,7 +126,7 @@ public sealed class ImportedContents(
 
     private bool IsKnown(DbConnection connection, Guid content, long size)
     {
-        var claims = new ContentClaims(connection, feed, [content]);
+        var claims = new ContentClaims(connection, [content]);
         const string Parts = "SELECT COUNT(DISTINCT number) FROM file_part WHERE content_id = @content";
         return claims.IsClosed(content)
             || claims.FilesOf(content).Any(file => file.Size != size)
@@ -136,23 +134,20 @@ public sealed class ImportedContents(
     }
 
     private List<OpenContent> Uploads(DbConnection connection, IEnumerable<Guid> contents, TimeSpan age) =>
-        !feed.Has(CoreTables.Upload)
-            ? []
-            :
-            [
-                .. connection
-                    .Query<(byte[] Content, long Size, string Key, string Upload)>(
-                        "SELECT content_id, size, object_key, upload_key FROM upload FORCE INDEX (by_content) "
-                            + "WHERE content_id IN @ids AND author_id = @importer AND id >= @since ORDER BY id",
-                        new
-                        {
-                            ids = contents.Select(Ids.Bytes),
-                            importer = Ids.Bytes(ContentClaims.Importer),
-                            since = Ids.Bytes(Uuid7.LowestAt(time.GetUtcNow() - age)),
-                        }
-                    )
-                    .Select(row => new OpenContent(Ids.Of(row.Content), row.Size, row.Key, row.Upload)),
-            ];
+        [
+            .. connection
+                .Query<(byte[] Content, long Size, string Key, string Upload)>(
+                    "SELECT content_id, size, object_key, upload_key FROM upload FORCE INDEX (by_content) "
+                        + "WHERE content_id IN @ids AND author_id = @importer AND id >= @since ORDER BY id",
+                    new
+                    {
+                        ids = contents.Select(Ids.Bytes),
+                        importer = Ids.Bytes(ContentClaims.Importer),
+                        since = Ids.Bytes(Uuid7.LowestAt(time.GetUtcNow() - age)),
+                    }
+                )
+                .Select(row => new OpenContent(Ids.Of(row.Content), row.Size, row.Key, row.Upload)),
+        ];
 
     /// <summary>A restored ring also has the uploads of the original, whose objects are not its own.</summary>
     private async Task<OpenContent?> FirstCompleteAsync(IEnumerable<OpenContent> uploads, long size, CancellationToken cancel)

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Publishing.Files.Stores;
 using Connect.Node.Files;
@@ -10,7 +9,7 @@ using Dapper;
 namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>An imported file has contents of its own, which fit into the store for new files.</summary>
-public sealed class ImportedFiles(ChangeFeed feed, ContentStores stores) : IImportRule
+public sealed class ImportedFiles(ContentStores stores) : IImportRule
 {
     public string Type => "file";
 
@@ -19,7 +18,7 @@ public sealed class ImportedFiles(ChangeFeed feed, ContentStores stores) : IImpo
     public IEnumerable<SkippedRow> Skip(DbConnection connection, IReadOnlyList<ImportedRow> rows)
     {
         var files = rows.Where(r => r.Table == Table).ToList();
-        var claims = new ContentClaims(connection, feed, files.SelectMany(ContentClaims.Named).Select(content => content.Id));
+        var claims = new ContentClaims(connection, files.SelectMany(ContentClaims.Named).Select(content => content.Id));
         var (named, max) = (new HashSet<Guid>(), stores.Current.MaxBytes);
         foreach (var file in files)
         {
@@ -43,7 +42,7 @@ public sealed class ImportedFiles(ChangeFeed feed, ContentStores stores) : IImpo
 
 /// <summary>An imported part only fills a gap in an imported content. Otherwise it could replace bytes, or make a file incomplete.
 /// </summary>
-public sealed class ImportedParts(ChangeFeed feed) : IImportRule
+public sealed class ImportedParts : IImportRule
 {
     public string Type => "file-part";
 
@@ -53,7 +52,7 @@ public sealed class ImportedParts(ChangeFeed feed) : IImportRule
     {
         var parts = rows.Where(r => r.Table == Table).Select(r => (Row: r, Content: r.IdIn("content_id"), Number: (long)r["number"]!));
         var contents = parts.GroupBy(part => part.Content).ToList();
-        var claims = new ContentClaims(connection, feed, contents.Select(content => content.Key));
+        var claims = new ContentClaims(connection, contents.Select(content => content.Key));
         var present = connection
             .Query<(byte[] Content, long Number)>(
                 "SELECT content_id, number FROM file_part WHERE content_id IN @ids AND content_id > " + ContentPlaces.NoContent,

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Tables;
@@ -9,7 +8,7 @@ namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>An imported picture of a gallery has a thumbnail and an original of its own. Otherwise it could show the private original or
 /// file of somebody else.</summary>
-public sealed class ImportedPictures(ChangeFeed feed) : IImportRule
+public sealed class ImportedPictures : IImportRule
 {
     public string Type => "document";
 
@@ -28,7 +27,7 @@ public sealed class ImportedPictures(ChangeFeed feed) : IImportRule
             .ToList();
         if (named.Count == 0)
             return [];
-        var claims = new ContentClaims(connection, feed, named.Select(one => one.Content));
+        var claims = new ContentClaims(connection, named.Select(one => one.Content));
         return named
             .Where(one => claims.IsClosed(one.Content) || claims.FilesOf(one.Content).Any())
             .Where(one => !HasAlready(connection, one.Row, one.Content))

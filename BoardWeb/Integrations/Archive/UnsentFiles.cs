@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Tables;
@@ -9,7 +8,7 @@ namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>Keeps files out of the exports of others while their owners have put them nowhere, because they can be meant for a
 /// conversation. What administrators have imported, or uploaded with a token for a person, is no secret from them.</summary>
-public sealed class UnsentFiles(BoardDatabase database, ChangeFeed feed, FileReader files, FileMentions mentions, FilePlaceReader places)
+public sealed class UnsentFiles(BoardDatabase database, FileReader files, FileMentions mentions, FilePlaceReader places)
 {
     private static readonly string Candidates = $"""
         SELECT f.id FROM file f WHERE f.id IN @ids AND f.author_id NOT IN @owners AND f.node <> {ImportedRow.Origin}
@@ -21,7 +20,7 @@ public sealed class UnsentFiles(BoardDatabase database, ChangeFeed feed, FileRea
     /// <param name="owners">The accounts whose unsent files the reader gets.</param>
     public async Task<List<NewRow>> FilterAsync(List<NewRow> rows, IEnumerable<Guid> owners, CancellationToken cancel)
     {
-        if (rows is not [{ Table: var table }, ..] || FileColumnOf(table) is not { } column || !feed.Has(CoreTables.FileUse))
+        if (rows is not [{ Table: var table }, ..] || FileColumnOf(table) is not { } column)
             return rows;
         var values = new { ids = rows.ConvertAll(row => Ids.Bytes(row.IdIn(column))), owners = owners.DefaultIfEmpty().Select(Ids.Bytes) };
         var unsent = await database.ReadAsync(c => c.Query<byte[]>(Candidates, values).Select(Ids.Of).ToHashSet(), cancel);

@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.Node.Database;
@@ -34,7 +33,7 @@ public sealed record LoggedCallback(Guid Target, Guid Topic, Guid Post, Guid Aut
 }
 
 /// <summary>What was sent to whom. Any node can continue from these rows.</summary>
-public sealed class CallbackLog(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, TimeProvider time)
+public sealed class CallbackLog(BoardDatabase database, WriteBatcher writes, TimeProvider time)
 {
     /// <summary>The maximum number of rows that are read: more than all targets of an account can get in a day.</summary>
     private const int MaxRows = 20_000;
@@ -42,8 +41,6 @@ public sealed class CallbackLog(BoardDatabase database, ChangeFeed feed, WriteBa
     /// <summary>The latest first.</summary>
     public async Task<List<LoggedCallback>> OfAsync(Guid account, DateTimeOffset since, CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.Callback))
-            return [];
         var rows = await database.ReadAsync(
             c =>
                 c.Query<(byte[] Id, byte[] Target, byte[] Topic, byte[] Post, byte[] Author, string Outcome)>(

@@ -3,7 +3,6 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Callbacks;
 
@@ -47,7 +46,7 @@ public sealed class CallbackScheduler(
     /// <summary>A longer pause began while the clock was ahead.</summary>
     private bool IsPaused => _pausedUntil - time.GetUtcNow() is { Ticks: > 0 } left && left <= ErrorPause;
 
-    private bool MaySend => sender.MaySendOut && feed.Started.IsCompleted && writes.WhyNotWritable(CoreTables.Callback.Step) is null;
+    private bool MaySend => sender.MaySendOut && feed.Started.IsCompleted && writes.Closed is null;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

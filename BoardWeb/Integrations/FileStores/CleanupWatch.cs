@@ -55,7 +55,8 @@ public sealed class CleanupWatch : SenderWork, IProjection, IDisposable
     /// <param name="wholly">Reads all uploads and erasures.</param>
     public async Task LookAsync(bool wholly, CancellationToken cancel)
     {
-        if (!_writes.AllHave(CoreTables.Upload.Step))
+        // A node that accepts no writes can lack rows.
+        if (_writes.Closed is not null)
             return;
         await _turn.WaitAsync(cancel);
         try

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Files;
 using Connect.Node.Settings;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.FileStores;
 
@@ -14,7 +12,6 @@ public sealed class FileMoves(
     ContentMove move,
     ContentCleanup cleanup,
     WholeRing ring,
-    WriteBatcher writes,
     NodeSettings settings
 )
 {
@@ -26,8 +23,6 @@ public sealed class FileMoves(
     {
         if (!settings.Files.IsSetUp)
             return "The settings name no bucket. Set one first: connect settings set files:bucket=NAME files:accessKey=KEY";
-        if (!writes.AllHave(CoreTables.ContentPlace.Step))
-            return "A member runs an older release. Upgrade all members first: connect upgrade";
         return dryRun || settings.Files.Store == to ? null : "files:store names the other store. Another move may have begun.";
     }
 

@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Mail;
@@ -15,7 +14,7 @@ public sealed record InboxState(string? Fault, IReadOnlyList<ArrivedMail> Overdu
 
 /// <summary>Looks into the mailbox for administrators. Any node can do this. The reading node notes in the log of emails whether it can
 /// sign in, and emails that stay in the mailbox show its other faults.</summary>
-public sealed class InboxHealth(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, NodeSettings settings, TimeProvider time)
+public sealed class InboxHealth(BoardDatabase database, WriteBatcher writes, NodeSettings settings, TimeProvider time)
 {
     /// <summary>How often the reading node repeats that it fails. A note counts for twice as long.</summary>
     public static readonly TimeSpan NoteEvery = TimeSpan.FromHours(1);
@@ -58,7 +57,7 @@ public sealed class InboxHealth(BoardDatabase database, ChangeFeed feed, WriteBa
     {
         var sql = $"SELECT outcome FROM mail_log WHERE id > @since AND {ValidId.Is("id")} AND kind = '{Kind}' ORDER BY id DESC LIMIT 1";
         var since = Ids.Bytes(Uuid7.LowestAt(time.GetUtcNow() - (2 * NoteEvery)));
-        return feed.Has(CoreTables.MailLog) && await database.ReadAsync(c => c.ExecuteScalar<string>(sql, new { since }), cancel) == Fails;
+        return await database.ReadAsync(c => c.ExecuteScalar<string>(sql, new { since }), cancel) == Fails;
     }
 
     private Task<InboxState> Shared(InboxSettings inbox)

@@ -17,9 +17,6 @@ public sealed class InboxReader(
     ILogger<InboxReader> log
 ) : BackgroundService
 {
-    /// <summary>The schema step with the log of emails. Until all members have it, emails wait.</summary>
-    public const int Step = 21;
-
     /// <summary>The time between two looks, and between two attempts to sign in. Providers lock an account after many failures.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(3),
         Retry = TimeSpan.FromSeconds(60);
@@ -52,8 +49,7 @@ public sealed class InboxReader(
         }
     }
 
-    private bool MustRead(InboxSettings inbox) =>
-        inbox.IsSetUp && inbox == settings.Inbox() && sender.IsThisNode && writes.WhyNotWritable(Step) is null;
+    private bool MustRead(InboxSettings inbox) => inbox.IsSetUp && inbox == settings.Inbox() && sender.IsThisNode && writes.Closed is null;
 
     /// <returns>False if not even one look has succeeded. Servers also end connections that work.</returns>
     private async Task<bool> ReadAsync(InboxSettings inbox, CancellationToken cancel)

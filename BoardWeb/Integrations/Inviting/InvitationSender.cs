@@ -39,8 +39,7 @@ public sealed class InvitationSender(
 
     public IEnumerable<Job> Jobs => [new("invitations", Pause, RunAsync)];
 
-    private bool MaySend =>
-        sender.IsSetUp && selection.IsThisNode && feed.Started.IsCompleted && writes.WhyNotWritable(CoreTables.InvitationMail.Step) is null;
+    private bool MaySend => sender.IsSetUp && selection.IsThisNode && feed.Started.IsCompleted && writes.Closed is null;
 
     /// <summary>Longer than that of a reset link, which must come first when the mail server accepts emails again.</summary>
     private TimeSpan RetryPause => TimeSpan.FromSeconds(2 * settings.Mail.RetrySeconds);

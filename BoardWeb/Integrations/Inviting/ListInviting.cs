@@ -92,8 +92,6 @@ public sealed class ListInviting(
                 if (text.Length > 0)
                     yield return new(next(), CoreTables.InvitationText, [mail.Invitation, mail.Id, text]);
             }
-            if (text.Length > 0)
-                yield return new NewRestriction(next(), RestrictionKind.InvitationTexts);
         }
     }
 }

@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Callbacks;
@@ -25,7 +24,7 @@ public sealed record InvitationMail(Guid Id, Guid Invitation, string Address, st
 }
 
 /// <summary>Reads which invitations go to which address, and what became of their emails.</summary>
-public sealed class MailedInvitations(BoardDatabase database, ChangeFeed feed, InvitationTable table, Invitations invitations)
+public sealed class MailedInvitations(BoardDatabase database, InvitationTable table, Invitations invitations)
 {
     private const int PageSize = 100;
 
@@ -44,9 +43,7 @@ public sealed class MailedInvitations(BoardDatabase database, ChangeFeed feed, I
     public async Task<string> TextOfAsync(InvitationMail mail, CancellationToken cancel)
     {
         var sql = $"SELECT {ErasedContent.Value(CoreTables.InvitationText, "body")} FROM invitation_text x WHERE x.mail_id = @id LIMIT 1";
-        return feed.Has(CoreTables.InvitationText)
-            ? await database.ReadAsync(c => c.ExecuteScalar<string?>(sql, new { id = Ids.Bytes(mail.Id) }), cancel) ?? ""
-            : "";
+        return await database.ReadAsync(c => c.ExecuteScalar<string?>(sql, new { id = Ids.Bytes(mail.Id) }), cancel) ?? "";
     }
 
     /// <summary>Those of the addresses that have got, or will get, a working invitation with this group.</summary>
@@ -96,8 +93,6 @@ public sealed class MailedInvitations(BoardDatabase database, ChangeFeed feed, I
 
     private async Task<List<InvitationMail>> ReadAsync(string which, object values, CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.InvitationMail))
-            return [];
         var sql = $"""
             SELECT x.id, x.invitation_id, {ErasedContent.Value(CoreTables.InvitationMail, "address")}, x.language, {Outcome}
             FROM invitation_mail x WHERE x.state = '{InvitationMail.Due}' AND {ValidId.Is("x.id")} AND {which}

@@ -43,7 +43,7 @@ public sealed class UnusedAddresses(
 
     private async Task RunAsync(CancellationToken cancel)
     {
-        if (!sender.IsThisNode || writes.WhyNotWritable(Erasure.StepOf(Erasure.InvitedAddress)) is not null)
+        if (!sender.IsThisNode || writes.Closed is not null)
             return;
         var before = time.GetUtcNow() - KeptFor;
         var values = new { before = Ids.Bytes(Uuid7.LowestAt(before)) };

@@ -27,7 +27,7 @@ public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBa
     /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
     public async Task<WriteResult> ChooseAsync(Guid account, bool enabled, CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(CoreTables.MailChoice.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         var latest = await OfAsync(account, cancel);
         if (latest.Id != Guid.Empty && latest.Enabled == enabled)
@@ -41,8 +41,7 @@ public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBa
     {
         const string HadAddress = "SELECT EXISTS (SELECT 1 FROM mail_address WHERE account_id = @id AND confirmed)";
         if (
-            writes.AllHave(CoreTables.MailChoice.Step)
-            && (await OfAsync(account, cancel)).Id == Guid.Empty
+            (await OfAsync(account, cancel)).Id == Guid.Empty
             && !await database.ReadAsync(c => c.ExecuteScalar<bool>(HadAddress, new { id = Ids.Bytes(account) }), cancel)
         )
             await ChooseAsync(account, true, cancel);

@@ -94,7 +94,7 @@ public sealed class MailLog(WriteBatcher writes, TimeProvider time, ILogger<Mail
         using var acting = Actor.OfJob("log of emails").Begin();
         try
         {
-            if (writes.WhyNotWritable(CoreTables.MailLog.Step) is null)
+            if (writes.Closed is null)
             {
                 await writes.WriteAsync(
                     new(next => [.. due.Select(d => new NewRow(next(), CoreTables.MailLog, [d.Account, d.Kind, d.Result, d.Mails]))])

@@ -1,8 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Mail;
@@ -17,7 +15,7 @@ public sealed record MailTotal(DateTimeOffset Day, string Kind, string Result, l
 public sealed record LoggedLink(DateTimeOffset At, AccountView To, string Result);
 
 /// <summary>Reads the <see cref="MailLog"/> for administrators. The latest entries come first.</summary>
-public sealed class MailLogReader(BoardDatabase database, ChangeFeed feed, MailLog log, AccountReader accounts, TimeProvider time)
+public sealed class MailLogReader(BoardDatabase database, MailLog log, AccountReader accounts, TimeProvider time)
 {
     public const int Days = 30;
 
@@ -83,5 +81,5 @@ public sealed class MailLogReader(BoardDatabase database, ChangeFeed feed, MailL
     private static DateTimeOffset DayOf(long day) => DateTimeOffset.UnixEpoch.AddDays(day);
 
     private async Task<List<TRow>> QueryAsync<TRow>(string sql, CancellationToken cancel) =>
-        feed.Has(CoreTables.MailLog) ? await database.ReadAsync(c => c.Query<TRow>(sql, Since).ToList(), cancel) : [];
+        await database.ReadAsync(c => c.Query<TRow>(sql, Since).ToList(), cancel);
 }

@@ -67,8 +67,6 @@ public sealed class MailSubscriptions(
     public async Task<Dictionary<string, Guid>> OfAsync(Guid account, CancellationToken cancel)
     {
         var kinds = Subscription.All.Where(Subscription.IsOnByDefault).ToDictionary(kind => kind, _ => Guid.Empty);
-        if (!feed.Has(CoreTables.MailSubscription))
-            return kinds;
         var rows = await database.ReadAsync(
             c =>
                 c.Query<(byte[] Id, string Kind, bool Enabled)>(
@@ -88,16 +86,14 @@ public sealed class MailSubscriptions(
     /// <summary>The accounts that get <see cref="Subscription.Posts"/>, each with the id of its choice. As of the feed's last step, so a
     /// post needs no query.</summary>
     public async ValueTask<IReadOnlyDictionary<Guid, Guid>> ListReadersAsync(CancellationToken cancel) =>
-        settings.Mail.IsSetUp && feed.Has(CoreTables.MailSubscription)
-            ? await _listReaders.GetAsync(0, ReadListReadersAsync, cancel)
-            : new Dictionary<Guid, Guid>();
+        settings.Mail.IsSetUp ? await _listReaders.GetAsync(0, ReadListReadersAsync, cancel) : new Dictionary<Guid, Guid>();
 
     /// <summary>Nothing is written if this changes nothing.</summary>
     /// <param name="choices">Each kind is one of <see cref="Subscription.All"/>. Null leaves it as it is.</param>
     /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
     public async Task<WriteResult> ChooseAsync(Guid account, IEnumerable<(string Kind, bool? Enabled)> choices, CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(CoreTables.MailSubscription.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         var present = await OfAsync(account, cancel);
         var changes = choices.Where(c => c.Enabled is { } enabled && enabled != present.ContainsKey(c.Kind)).ToList();

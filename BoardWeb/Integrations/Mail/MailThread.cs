@@ -28,7 +28,7 @@ public sealed class MailThread(Senders senders, TopicReader topics, MailIds ids,
         var recipient = message.To.Mailboxes.First().GetAddress(idnEncode: true);
         var reader = inbox.IsSetUp && !call.IsNotice ? await senders.OfAsync(account, cancel) : null;
         message.MessageId = call.IsFirst ? IdOf("topic", call.Topic) : IdOf("post", call.Post);
-        // The other ids change with the cluster key, the mailbox and the secret. This root never does, and earlier releases use it too.
+        // The other ids change with the cluster key, the mailbox and the secret. This root never does, and old emails have it too.
         if (!call.IsNotice)
             message.References.Add($"topic-{call.Topic:N}-{account.Id:N}@{MailDomain.Of(settings)}");
         if (!call.IsFirst)

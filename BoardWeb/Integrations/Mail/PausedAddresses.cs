@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Reading.Notifications;
@@ -17,14 +16,7 @@ namespace Connect.BoardWeb.Integrations.Mail;
 /// Stops emails to an address that does not take them, because providers distrust a sender who keeps trying. A pause belongs to one
 /// confirmation of an address. So it ends when its owner resumes it, or confirms an address.
 /// </summary>
-public sealed class PausedAddresses(
-    BoardDatabase database,
-    ChangeFeed feed,
-    WriteBatcher writes,
-    AccountReader accounts,
-    MailIds ids,
-    TimeProvider time
-)
+public sealed class PausedAddresses(BoardDatabase database, WriteBatcher writes, AccountReader accounts, MailIds ids, TimeProvider time)
 {
     /// <summary>Unclear bounces on this many days within <see cref="SoftPeriod"/> pause an address. One outage causes many on one day.
     /// </summary>
@@ -72,8 +64,7 @@ public sealed class PausedAddresses(
     private async Task AddAsync(Guid account, string address, Guid? mail, bool isGone, CancellationToken cancel)
     {
         if (
-            !writes.AllHave(CoreTables.MailPause.Step)
-            || await StateAsync(account, cancel) is not { IsPaused: false } state
+            await StateAsync(account, cancel) is not { IsPaused: false } state
             || !string.Equals(state.Address, address, StringComparison.OrdinalIgnoreCase)
             || state.Events.Exists(e => e.Mail == mail && (e.What != Soft || !isGone))
         )
@@ -97,8 +88,6 @@ public sealed class PausedAddresses(
     /// <summary>Null if the account has no confirmed address.</summary>
     private async Task<State?> StateAsync(Guid account, CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.MailPause))
-            return null;
         var sql = $"""
             SELECT m.id, m.address, p.id, p.mail_id, p.what FROM mail_address m
               LEFT JOIN mail_pause p ON p.account_id = m.account_id AND p.address_id = m.id AND {ValidId.Is("p.id")}

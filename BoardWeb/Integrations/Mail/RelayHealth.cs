@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Settings;
@@ -13,7 +12,6 @@ namespace Connect.BoardWeb.Integrations.Mail;
 /// server stops accepting its emails, and when it accepts one again.</summary>
 public sealed class RelayHealth(
     BoardDatabase database,
-    ChangeFeed feed,
     WriteBatcher writes,
     NodeSettings settings,
     TimeProvider time,
@@ -41,7 +39,7 @@ public sealed class RelayHealth(
     /// <summary>The <see cref="MailResult"/> for which the last email was not sent; null if it was.</summary>
     public async Task<string?> FaultAsync(CancellationToken cancel)
     {
-        if (!settings.Mail.IsSetUp || !feed.Has(CoreTables.MailLog))
+        if (!settings.Mail.IsSetUp)
             return null;
         var sql = $"SELECT outcome FROM mail_log WHERE id > @since AND {ValidId.Is("id")} AND kind = '{Kind}' ORDER BY id DESC LIMIT 1";
         var since = Ids.Bytes(Uuid7.LowestAt(time.GetUtcNow() - NoteCounts));
@@ -52,7 +50,6 @@ public sealed class RelayHealth(
     /// <summary>A mail server has accepted an email of the board, and the last one did not fail.</summary>
     public async Task<bool> WorksAsync(CancellationToken cancel) =>
         settings.Mail.IsSetUp
-        && feed.Has(CoreTables.MailLog)
         && await database.ReadAsync(
             c => c.ExecuteScalar<bool>($"SELECT EXISTS (SELECT 1 FROM mail_log WHERE outcome = '{MailResult.Sent}')"),
             cancel
@@ -84,7 +81,7 @@ public sealed class RelayHealth(
             var (last, isSent) = (_noted, result == MailResult.Sent);
             var isRepeated = last is { } known && known.Result == result && time.GetElapsedTime(known.At) < RepeatEvery;
             var isTooSoon = !isSent && _faultAt is { } at && time.GetElapsedTime(at) < FaultEvery;
-            if (isRepeated || isTooSoon || writes.WhyNotWritable(CoreTables.MailLog.Step) is not null)
+            if (isRepeated || isTooSoon || writes.Closed is not null)
                 return Task.CompletedTask;
             _noted = (result, time.GetTimestamp());
             if (!isSent)

@@ -1,16 +1,14 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Publishing.Files.Stores;
 using Connect.Node.Files;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Mailings;
 
 /// <summary>Reads the attachments of announcements. They are files of the sender, and get no readers on the board.</summary>
-public sealed class AnnouncementFiles(BoardDatabase database, ChangeFeed feed, FileReader files, ContentStores stores)
+public sealed class AnnouncementFiles(BoardDatabase database, FileReader files, ContentStores stores)
 {
     /// <summary>For all files together. Encoded, they stay below the 10 MB that Postfix accepts by default.</summary>
     public const int MaxBytes = 7_000_000;
@@ -24,8 +22,6 @@ public sealed class AnnouncementFiles(BoardDatabase database, ChangeFeed feed, F
     /// <summary>Without those that were deleted since. Null while this node lacks one.</summary>
     public async Task<List<LetterFile>?> OfAsync(Announcement announcement, CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.AnnouncementFile))
-            return [];
         const string Sql = "SELECT DISTINCT file_id FROM announcement_file WHERE announcement_id = @id";
         var ids = await database.ReadAsync(c => c.Query<byte[]>(Sql, new { id = Ids.Bytes(announcement.Id) }).AsList(), cancel);
         var found = await files.FindAsync(ids.ConvertAll(Ids.Of), cancel);

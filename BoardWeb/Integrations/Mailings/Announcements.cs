@@ -121,8 +121,7 @@ public sealed class Announcements(
         return await writes.WriteAsync((await RunningAsync(cancel)).Exists(a => a.Id == id) ? write : Write.Nothing);
     }
 
-    private async Task<List<Announcement>> ListedAsync(CancellationToken cancel) =>
-        feed.Has(CoreTables.Announcement) ? await _listed.GetAsync(0, ReadAsync, cancel) : [];
+    private async Task<List<Announcement>> ListedAsync(CancellationToken cancel) => await _listed.GetAsync(0, ReadAsync, cancel);
 
     private async Task<List<Announcement>> ReadAsync()
     {

@@ -3,7 +3,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Integrations.Mail;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Mailings;
@@ -25,8 +24,6 @@ public sealed class MailingRecipients(
     public async Task<List<Guid>> AllAsync(Mailing mailing, CancellationToken cancel)
     {
         var all = new List<Guid>();
-        if (!feed.Has(CoreTables.MailingSent))
-            return all;
         for (var after = Guid.Empty; await ReadAsync(mailing, ">", after, cancel) is [.., var last] page; after = last.Account)
             all.AddRange((await CheckAsync(mailing, page, cancel)).Select(recipient => recipient.Account.Id));
         return all;

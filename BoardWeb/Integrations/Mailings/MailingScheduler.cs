@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.Node.Database;
 using Connect.Node.Settings;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Mailings;
 
@@ -43,11 +42,7 @@ public sealed class MailingScheduler(
             new("weekly summaries", Pace, SummarizeAsync) { Retry = ErrorPause },
         ];
 
-    private bool MaySend =>
-        settings.Mail.IsSetUp
-        && sender.IsThisNode
-        && feed.Started.IsCompleted
-        && writes.WhyNotWritable(CoreTables.MailingSent.Step) is null;
+    private bool MaySend => settings.Mail.IsSetUp && sender.IsThisNode && feed.Started.IsCompleted && writes.Closed is null;
 
     /// <summary>Longer than that of a reset link, which must come first when the mail server accepts emails again.</summary>
     private TimeSpan RetryPause => TimeSpan.FromSeconds(2 * settings.Mail.RetrySeconds);

@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -13,7 +12,6 @@ public sealed class FeatureEvents(
     IEnumerable<FeatureEvent> declared,
     IEnumerable<ITopicPart> parts,
     BoardDatabase database,
-    ChangeFeed feed,
     DecisionReader decisions
 )
 {
@@ -35,10 +33,7 @@ public sealed class FeatureEvents(
     internal Table[] Tables =>
         field ??= [.. All.Select(each => each.Table).Union([CoreTables.Post, CoreTables.PostRevision, CoreTables.Report])];
 
-    internal EventQuery[] Queries => [.. EventQuery.OfOrigin, .. Readable.Select(each => each.Query)];
-
-    /// <summary>During an upgrade, the server can lack a table.</summary>
-    private IEnumerable<FeatureEvent> Readable => All.Where(each => feed.Has(each.Table));
+    internal EventQuery[] Queries => [.. EventQuery.OfOrigin, .. All.Select(each => each.Query)];
 
     public string LabelOf(string name) => Find(name)?.Label() ?? T["HookEvent." + name];
 
@@ -46,7 +41,7 @@ public sealed class FeatureEvents(
 
     /// <summary>Null if the row or its post is missing.</summary>
     internal Task<Guid?> PostOfAsync(FeatureEvent type, Guid row, CancellationToken cancel) =>
-        database.ReadAsync(c => Readable.Where(each => each.Name == type.Name).Max(each => each.Query.PostOf(c, each.Table, row)), cancel);
+        database.ReadAsync(c => All.Where(each => each.Name == type.Name).Max(each => each.Query.PostOf(c, each.Table, row)), cancel);
 
     internal async Task<EventDetail?> DescribeAsync(FeatureEvent type, EventRow row, CancellationToken cancel) =>
         await type.DescribeAsync(row with { Topic = (await parts.DescribeAsync([row.Topic], cancel))[0] }, cancel);

@@ -6,7 +6,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Integrations.Webhooks;
 
 /// <summary>
-/// What a webhook gets, and in which format. Options that earlier releases would ignore have a row of their own. The webhook's row then has
+/// What a webhook gets, and in which format. Options that the table of webhooks cannot hold have their own row. The webhook's row then has
 /// no events, and names that row in the fragment of its URL. No release sends to a URL with a fragment, not even a retry.
 /// </summary>
 /// <param name="Format">One of <see cref="WebhookFormat"/>.</param>

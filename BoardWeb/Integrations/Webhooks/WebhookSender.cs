@@ -70,7 +70,7 @@ public sealed class WebhookSender(
         return answer;
     }
 
-    /// <summary>After weeks with an earlier release, a chat must not get all that it has missed.</summary>
+    /// <summary>After weeks without deliveries, a chat must not get all that it has missed.</summary>
     private static bool IsStale(Webhook hook, WebhookTask task) =>
         hook.Options.IsForChat && (task.First ?? task.Due) - Uuid7.TimeOf(task.Id) > WebhookRules.GiveUpAfter;
 

@@ -34,7 +34,7 @@ public sealed class InboxModel(ChannelReader channels, ChannelAddresses addresse
     {
         _typed = typed;
         typed.Tidy();
-        AddError(nameof(Fields), writes.WhyNotWritable(InboxReader.Step));
+        AddError(nameof(Fields), writes.Closed);
         foreach (var fault in typed.Faults(Shared.ValuesOf(RingSettings.Inbox)))
             AddError(nameof(Fields), fault);
         var logged = (SettingKinds.Mailbox, $"{typed.Address} ({typed.Host})");

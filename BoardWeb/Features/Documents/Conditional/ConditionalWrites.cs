@@ -26,9 +26,7 @@ public sealed class ConditionalWrites(DocumentStore store, RingLocks locks, Writ
         CancellationToken cancel
     )
     {
-        if (!majority && !locks.AreAvailable)
-            return store.WriteAsync(change, cancel);
-        if (writes.WhyNotWritable(ParentTable.Declaration.Step) is { } why)
+        if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         return locks.OnThisNode.RunAsync<(WriteResult?, Document?)>(
             change.Collection,

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Dapper;
 using static Connect.BoardWeb.Features.Documents.DocumentRows;
@@ -14,7 +13,7 @@ public sealed record Conflict(string Key, Guid Revision, Guid ReplacedBy, Guid? 
 
 /// <summary>Finds conflicts from rows alone, so all nodes show the same. A revision is in conflict if the next one of its key is
 /// conditional, and no row of <see cref="ParentTable"/> names it. Of a series of lost changes, that is only the last one.</summary>
-public sealed class Conflicts(DocumentStore store, ChangeFeed feed, WriteBatcher writes)
+public sealed class Conflicts(DocumentStore store, WriteBatcher writes)
 {
     /// <summary>The number of revisions that are checked whenever a document is read.</summary>
     public const int MaxRecent = 100;
@@ -29,14 +28,13 @@ public sealed class Conflicts(DocumentStore store, ChangeFeed feed, WriteBatcher
 
     /// <summary>The conflicts among the latest <see cref="MaxRecent"/> revisions of a document, earliest first.</summary>
     public Task<List<Conflict>> RecentAsync(string collection, string key, CancellationToken cancel) =>
-        ReadAsync(
+        store.Rows.ReadAsync(
             c =>
             {
                 var rows = Read(c, $"AND doc_key = @key ORDER BY id DESC LIMIT {MaxRecent}", collection, new { key });
                 rows.Reverse();
                 return Find(c, rows);
             },
-            [],
             cancel
         );
 
@@ -51,7 +49,7 @@ public sealed class Conflicts(DocumentStore store, ChangeFeed feed, WriteBatcher
         int limit,
         CancellationToken cancel
     ) =>
-        ReadAsync<(List<Conflict>, Guid?)>(
+        store.Rows.ReadAsync<(List<Conflict>, Guid?)>(
             c =>
             {
                 const string KeyOfStart = "SELECT doc_key FROM document WHERE id = @first AND collection = @collection";
@@ -66,7 +64,6 @@ public sealed class Conflicts(DocumentStore store, ChangeFeed feed, WriteBatcher
                     return (found[..limit], found[limit].Revision);
                 return (found, rows.Count == MaxChecked ? rows[^1].Id : null);
             },
-            ([], null),
             cancel
         );
 
@@ -76,9 +73,9 @@ public sealed class Conflicts(DocumentStore store, ChangeFeed feed, WriteBatcher
         var parameters = new { ids = conflicts.ConvertAll(conflict => Ids.Bytes(conflict.Revision)) };
         return conflicts.Count == 0
             ? []
-            : (await ReadAsync(c => store.Rows.Query(c, $"{Columns} WHERE d.id IN @ids", collection, parameters), [], cancel)).ToDictionary(
-                document => document.Revision
-            );
+            : (
+                await store.Rows.ReadAsync(c => store.Rows.Query(c, $"{Columns} WHERE d.id IN @ids", collection, parameters), cancel)
+            ).ToDictionary(document => document.Revision);
     }
 
     /// <summary>Ends a conflict on all nodes. The document does not change.</summary>
@@ -86,18 +83,14 @@ public sealed class Conflicts(DocumentStore store, ChangeFeed feed, WriteBatcher
     public async Task<WriteResult?> ResolveAsync(string collection, string key, Guid revision, CancellationToken cancel)
     {
         var parameters = new { key, first = Ids.Bytes(revision) };
-        var found = await ReadAsync(
+        var found = await store.Rows.ReadAsync(
             c => Find(c, Read(c, "AND doc_key = @key AND id >= @first ORDER BY id LIMIT 2", collection, parameters)),
-            [],
             cancel
         );
         return found.Exists(conflict => conflict.Revision == revision)
             ? await writes.WriteAsync(new(next => [ParentTable.Row(next(), revision)]) { Everywhere = true })
             : null;
     }
-
-    private Task<TResult> ReadAsync<TResult>(Func<DbConnection, TResult> query, TResult empty, CancellationToken cancel) =>
-        feed.Has(ParentTable.Declaration) ? store.Rows.ReadAsync(query, empty, cancel) : Task.FromResult(empty);
 
     private static List<Revision> Read(DbConnection connection, string rest, string collection, object parameters) =>
         [

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Ring;
 using Connect.Node.Ring;
 using Connect.Node.Security;
@@ -10,7 +9,7 @@ namespace Connect.BoardWeb.Features.Documents;
 
 /// <summary>Lets one request at a time in the whole ring read and then change a document (docs/reference/conditional-writes.md). A request
 /// must not hold two such locks.</summary>
-public sealed class RingLocks(DocumentStore store, WriteBatcher writes, NodeSettings settings, IClusterKeys keys) : IDisposable
+public sealed class RingLocks(DocumentStore store, NodeSettings settings, IClusterKeys keys) : IDisposable
 {
     /// <summary>How long a change waits that can also do without the lock. 1 s.</summary>
     private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(1);
@@ -28,9 +27,6 @@ public sealed class RingLocks(DocumentStore store, WriteBatcher writes, NodeSett
     /// <summary>Taken first, so that the requests for one document use only one of <see cref="DocumentLock.MaxOfNode"/>.</summary>
     internal KeyLocks OnThisNode { get; } = new();
 
-    /// <summary>False while a member has a release without these locks.</summary>
-    internal bool AreAvailable => writes.AllHave(ParentTable.Declaration.Step);
-
     /// <summary>Runs a change with the lock. If it gets none soon, as in a failover, only this node's requests are excluded.</summary>
     /// <param name="key">Empty for the whole collection.</param>
     /// <exception cref="NodeBusyException">Too many requests on this node change this key.</exception>
@@ -40,7 +36,7 @@ public sealed class RingLocks(DocumentStore store, WriteBatcher writes, NodeSett
             key,
             async () =>
             {
-                await using var held = AreAvailable ? (await TakeAsync(collection, key, ShortWait, majority: false, cancel)).Held : null;
+                await using var held = (await TakeAsync(collection, key, ShortWait, majority: false, cancel)).Held;
                 return await change();
             },
             cancel

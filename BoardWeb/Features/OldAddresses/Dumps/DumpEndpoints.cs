@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.Node.Moving;
 using Microsoft.AspNetCore.Mvc;
@@ -21,50 +20,43 @@ internal static class DumpEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         api.MapGet("/import/earlier", Earlier)
-            .Returns<EarlierPage>(403, 409, 422)
+            .Returns<EarlierPage>(403, 422)
             .WithSummary("List the ids and digests that earlier imports of a forum have written (administrators)");
         api.MapGet("/import/present", Present)
-            .Returns<PresentPage>(403, 409, 422)
+            .Returns<PresentPage>(403, 422)
             .WithSummary("List the names and staff that the import of a forum meets, and count private places (administrators)");
         api.MapPost("/import/changes", Apply)
             .WithMetadata(new RequestSizeLimitAttribute(BoardImport.MaxBytes))
             .Accepts<string>("application/jsonl", "application/json")
-            .Changes<ChangesAnswer>(403, 409, 413, 422)
+            .Changes<ChangesAnswer>(403, 413, 422)
             .WithSummary($"Apply up to {ForumChange.MaxInRequest} changes of a newer dump of a forum (administrators)");
     }
 
-    private static IResult? WhyNot(HttpContext context, Guid? forum, WriteBatcher writes) =>
+    private static IResult? WhyNot(HttpContext context, Guid? forum) =>
         forum switch
         {
             _ when !context.User.May(Right.Import) => Problem(403, OnlyAdministrators),
             null => Invalid(("forum", "Name the id of the forum.")),
-            _ => writes.AllHave(OldTables.Forum.Step) ? null : Problem(409, T["NeedsUpgrade"]),
+            _ => null,
         };
 
-    private static async Task<IResult> Earlier(Guid? forum, string? after, HttpContext context, EarlierRows rows, WriteBatcher writes)
+    private static async Task<IResult> Earlier(Guid? forum, string? after, HttpContext context, EarlierRows rows)
     {
-        if (WhyNot(context, forum, writes) is { } refusal)
+        if (WhyNot(context, forum) is { } refusal)
             return refusal;
         return await rows.ReadAsync(forum!.Value, after, context.RequestAborted) is { } page
             ? Results.Ok(page)
             : Invalid(("after", "This is not a valid cursor. Use the value of 'next' from the previous page."))!;
     }
 
-    private static async Task<IResult> Present(Guid? forum, Guid? after, HttpContext context, PresentRows rows, WriteBatcher writes) =>
-        WhyNot(context, forum, writes) ?? Results.Ok(await rows.ReadAsync(forum!.Value, after, context.RequestAborted));
+    private static async Task<IResult> Present(Guid? forum, Guid? after, HttpContext context, PresentRows rows) =>
+        WhyNot(context, forum) ?? Results.Ok(await rows.ReadAsync(forum!.Value, after, context.RequestAborted));
 
     /// <param name="widen">Also apply what gives more rights or brings something back.</param>
     /// <param name="check">Write nothing.</param>
-    private static async Task<IResult> Apply(
-        Guid? forum,
-        bool? widen,
-        bool? check,
-        HttpContext context,
-        ChangeImport import,
-        WriteBatcher writes
-    )
+    private static async Task<IResult> Apply(Guid? forum, bool? widen, bool? check, HttpContext context, ChangeImport import)
     {
-        if (WhyNot(context, forum, writes) is { } refusal)
+        if (WhyNot(context, forum) is { } refusal)
             return refusal;
         try
         {
