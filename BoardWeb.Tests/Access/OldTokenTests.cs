@@ -1,16 +1,13 @@
 using System.Net;
 using System.Net.Http.Json;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Cli.Upgrades;
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Dapper;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Access;

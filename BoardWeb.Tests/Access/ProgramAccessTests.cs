@@ -1,11 +1,9 @@
 using System.Net;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
-using Dapper;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Access;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Mail;
@@ -10,8 +9,6 @@ using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Local;
 using Connect.Node.Database;
-using Connect.Node.Tables;
-using Dapper;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Access;

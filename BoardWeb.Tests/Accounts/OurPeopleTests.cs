@@ -22,7 +22,6 @@ using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Security;
 using Connect.Node.Settings;
-using Connect.Node.Tables;
 using Dapper;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;

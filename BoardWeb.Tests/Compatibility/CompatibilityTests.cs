@@ -16,7 +16,6 @@ using Connect.Cli.Output;
 using Connect.Node.Database;
 using Connect.Node.Security;
 using Connect.Node.Settings;
-using Connect.Node.Tables;
 using Dapper;
 using OtpNet;
 using Xunit;

@@ -5,7 +5,6 @@ using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
-using Connect.Node.Tables;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Data;

@@ -135,7 +135,7 @@ public sealed class LargeBoardTests(MariaDbStage stage)
                 """
             );
             var before = RowsRead(c);
-            var held = c.Query(new Undecided(new([Id(7), Id(8)]), new([]), new([]), new(Viewer.Staff, [], true)).HeldPosts);
+            var held = c.Query(new Undecided(new([Id(7), Id(8)]), new([]), new([]), new(Viewer.Staff, [])).HeldPosts);
             Assert.InRange(RowsRead(c) - before, 1, 100);
             Assert.Equal(Id(7), Uuid7.FromBytes((byte[])Assert.Single(held).post));
             return 0;

@@ -6,7 +6,6 @@ using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
-using Dapper;
 using Xunit;
 using static Connect.BoardWeb.Tests.Groups.GroupCalls;
 

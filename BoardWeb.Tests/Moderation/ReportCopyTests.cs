@@ -4,7 +4,6 @@ using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Publishing.Erasing;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Tables;
-using Dapper;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Moderation;
@@ -72,7 +71,7 @@ public sealed class ReportCopyTests(MariaDbStage ring)
         var report = Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-91));
         await ring
             .A.Service<WriteBatcher>()
-            .WriteAsync(new(next => [.. copies.Rows(next, report, next(), next(), new("Sam", "Tea", word, "", "Spam"))]));
+            .WriteAsync(new(next => [ReportCopies.Row(next(), report, next(), next(), new("Sam", "Tea", word, "", "Spam"))]));
         Assert.Empty(await copies.OfAsync([report], default));
         await copies.EndLeftAsync(default);
         Assert.Empty(await new StoredWords(ring).EraseAndFindAsync(word));

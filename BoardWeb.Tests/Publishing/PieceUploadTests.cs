@@ -10,7 +10,6 @@ using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Files;
-using Connect.Node.Tables;
 using Dapper;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Reading.Live;
 using Microsoft.AspNetCore.DataProtection;
 using Xunit;

@@ -1,10 +1,8 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Accounts;

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Rows;

@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 using Microsoft.AspNetCore.Mvc.RazorPages;
 

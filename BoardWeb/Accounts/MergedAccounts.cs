@@ -22,12 +22,6 @@ public sealed record RemainingAccount(Guid Id, string Name, string? StaffRole)
 /// for. So pages need no further statement, and a merge can be undone.</summary>
 public sealed class MergedAccounts(BoardDatabase database, Versions versions) : IProjection
 {
-    /// <summary>The schema step of the first release that knows merges. Earlier ones would let a merged account write.</summary>
-    public const int Step = Node.Decisions.AccountKinds.MergeStep;
-
-    /// <summary>Its kind of <see cref="NewRestriction"/>.</summary>
-    public const string Restriction = Node.Tables.RestrictionKind.Merges;
-
     /// <remarks>Closing the merged account ends its merge. Nothing is merged into an account that was closed before. An import merges only
     /// imported accounts.</remarks>
     private static readonly string Merges = $"""

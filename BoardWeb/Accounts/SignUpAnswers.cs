@@ -1,7 +1,5 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Accounts;

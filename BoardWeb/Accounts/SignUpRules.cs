@@ -1,10 +1,8 @@
 using System.Security.Cryptography;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Settings;
 using Connect.Node.Database;
 using Connect.Node.Settings;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Accounts;
 

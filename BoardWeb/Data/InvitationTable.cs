@@ -1,4 +1,3 @@
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Database;
 using Connect.Node.Decisions;

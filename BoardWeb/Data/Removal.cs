@@ -17,12 +17,6 @@ public static class Removal
     /// ids can follow: the first and the last post that a wrong clock has put after that end.</summary>
     public const string Property = AccountKinds.AllRemoved;
 
-    /// <summary>The schema step of the first release that knows it. Earlier ones would show the rows.</summary>
-    public const int Step = AccountKinds.RemovalStep;
-
-    /// <summary>Its kind of <see cref="Writes.NewRestriction"/>.</summary>
-    public const string Restriction = Node.Tables.RestrictionKind.Removals;
-
     public static string ValueOf(DateTimeOffset endOfBan) => DecisionProperty.IdText(Uuid7.LowestAt(endOfBan));
 
     /// <summary>The value that also covers the posts and topics which the account has now, whatever time they have.</summary>

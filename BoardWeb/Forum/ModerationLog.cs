@@ -47,7 +47,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
         """;
 
     /// <summary>Another node has held the same grant back within about a minute.</summary>
-    private string IsRepeatedHold =>
+    private static string IsRepeatedHold =>
         $"""
             x.reason = '{Act.HoldingReason}' AND {ActReader.IsOfBoard("x")} AND EXISTS (SELECT 1 FROM decision o
               WHERE o.subject_id = x.subject_id AND o.property = x.property AND o.id < x.id AND o.id > LEFT(x.id, 4)

@@ -11,7 +11,6 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation;
 

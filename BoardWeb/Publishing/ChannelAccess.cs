@@ -1,10 +1,8 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing;
 

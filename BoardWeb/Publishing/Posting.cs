@@ -320,7 +320,7 @@ public sealed class Posting(
     private const string ForStaff = Approval.ForStaff;
 
     private static TopicAddition OfAudience(Audience readers) =>
-        new(0, $"{readers}", ids =>
+        new($"{readers}", ids =>
             [new NewDecision(ids.Next(), ids.Topic, DecisionProperty.TopicAudience, Audiences.ValueOf(readers), ids.Author, "")]
         );
 

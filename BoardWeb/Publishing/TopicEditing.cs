@@ -1,7 +1,5 @@
 using System.Security.Claims;
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;

@@ -3,7 +3,6 @@ using Connect.Cli.Local;
 using Connect.Cli.Targets;
 using Connect.Node;
 using Connect.Node.Database;
-using Connect.Node.Decisions;
 using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
@@ -27,7 +26,6 @@ internal static class ReleaseGuard
     private static readonly HashSet<string?> KnownKinds =
     [
         .. typeof(RestrictionKind).GetFields(BindingFlags.Public | BindingFlags.Static).Select(kind => kind.GetValue(null) as string),
-        .. DecisionKinds.All.Select(kind => kind.Restriction),
     ];
 
     /// <summary>Before anything is changed: reads the note of the last daemon, and asks the members that answer. They know what was

@@ -17,9 +17,6 @@ public static class BoardSchema
     /// <summary>The step that creates <see cref="Heartbeat"/>.</summary>
     public const int HeartbeatStep = 2;
 
-    /// <summary>The step that creates the tables of private places. Nothing can be private before all members have run it.</summary>
-    public const int PrivatePlacesStep = 3;
-
     /// <summary>The table of texts that people are still writing.</summary>
     public const string Draft = "draft";
 

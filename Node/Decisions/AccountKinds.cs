@@ -13,15 +13,6 @@ public static class AccountKinds
         Received = "account-received",
         Claimed = "account-claimed";
 
-    /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
-    public const string Bans = "bans",
-        ReadOnlyAccounts = "read-only accounts",
-        Removals = "removals of all posts",
-        Merges = "merged accounts";
-
-    public const int RemovalStep = 15,
-        MergeStep = 17;
-
     /// <summary>Stands for the role of a reader who has chosen it, and who reads less than other readers. It is never stored.</summary>
     public const string Applicant = "applicant";
 
@@ -48,15 +39,12 @@ public static class AccountKinds
                 Undo = Undo.Account,
                 IsUndoneInLog = value => value.Length > 0,
                 Question = end => end.Length == 0 ? Line.About("Rewind.Ask.Ban") : Line.About("Rewind.Ask.ShorterBan"),
-                Restriction = Bans,
             },
             new(ReadOnly, Right.Ban, Values.Until)
             {
                 Log = d => d.IsEmpty ? Line.About("Log.WritesAgain") : Line.About("Log.ReadOnly", EndOf(d)),
                 Undo = Undo.Account,
                 Question = _ => Line.About("Rewind.Ask.Restriction"),
-                Step = 12,
-                Restriction = ReadOnlyAccounts,
             },
             new(AllRemoved, Right.Ban, UntilId)
             {
@@ -64,15 +52,11 @@ public static class AccountKinds
                 Undo = Undo.Account,
                 IsUndoneInLog = value => value.Length > 0,
                 Question = _ => Line.About("Rewind.Ask.Removal"),
-                Step = RemovalStep,
-                Restriction = Removals,
             },
             new(Merged, Right.MergeAccounts, MergedInto)
             {
                 Log = d => d.IsEmpty ? Line.About("Log.AccountUnmerged") : Line.About("Log.AccountMerged"),
                 Undo = Undo.Plain,
-                Step = MergeStep,
-                Restriction = Merges,
             },
             new(Received, Right.MergeAccounts, Values.Text) { Log = _ => Line.About("Log.AccountReceived"), Undo = Undo.Needless },
             new(Claimed, Right.MergeAccounts, Values.Opening)

@@ -1,5 +1,3 @@
-using Connect.Node.Database;
-
 namespace Connect.Node.Decisions;
 
 /// <summary>Decisions on channels. Their title is <see cref="TopicKinds.Title"/>.</summary>
@@ -26,12 +24,6 @@ public static class ChannelKinds
         Removed = "removed",
         GalleryCleared = "gallery-cleared";
 
-    /// <summary>Earlier releases would not find a channel by its new slug, and would not let its readers have its picture.</summary>
-    public const int SlugAndPictureStep = 29;
-
-    /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
-    public const string SomeWriters = "channels in which only some can write";
-
     internal static IEnumerable<DecisionKind> All =>
         [
             new(Audience, Right.ChangeChannel, AudienceValues.OfChannel)
@@ -41,28 +33,22 @@ public static class ChannelKinds
                         ? Line.About("Log.Subchannel", AudienceValues.TermOf(who))
                         : Line.About("Log.Audience", AudienceValues.TermOf(d.Value)),
                 Undo = Undo.ChannelAccess,
-                Step = BoardSchema.PrivatePlacesStep,
             },
             new(Openers, Right.ChangeChannel, AudienceValues.Plain)
             {
                 Log = d => Line.About("Log.Openers", AudienceValues.TermOf(d.Value)),
                 Undo = Undo.ChannelAccess,
-                Step = 16,
-                Restriction = SomeWriters,
             },
             new(Writers, Right.ChangeChannel, AudienceValues.Plain)
             {
                 Log = d => Line.About("Log.Writers", AudienceValues.TermOf(d.Value)),
                 Undo = Undo.ChannelAccess,
-                Step = 16,
-                Restriction = SomeWriters,
             },
             new(OfReaders, Right.ChangeChannel, Values.Naming)
             {
                 Log = d => Named(d, Line.Subject),
                 Undo = Undo.ChannelAccess,
                 NamesFor = Audience,
-                Step = BoardSchema.PrivatePlacesStep,
             },
             new(OfOpeners, Right.ChangeChannel, Values.Naming)
             {
@@ -105,14 +91,12 @@ public static class ChannelKinds
                 Log = _ => Line.About("Log.ChannelPicture"),
                 Undo = Undo.Channel,
                 IsShown = true,
-                Step = SlugAndPictureStep,
             },
             new(Slug, Right.ChangeChannel, Values.Text)
             {
                 Log = _ => Line.About("Log.ChannelSlug"),
                 Undo = Undo.Channel,
                 IsShown = true,
-                Step = SlugAndPictureStep,
             },
             new(Address, Right.ChangeChannel, Values.Text) { Log = _ => Line.About("Log.ChannelAddress"), Undo = Undo.Channel },
             new(TimeZone, Right.ChangeChannel, Values.Text)

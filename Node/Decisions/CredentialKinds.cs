@@ -18,13 +18,15 @@ public static class CredentialKinds
         AccessEnded = "access-ended",
         ImportedSignIn = "imported-sign-in";
 
-    /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
-    public const string ProgramAccess = "limits of programs and tokens";
-
     internal static IEnumerable<DecisionKind> All =>
         [
             new(SignedOut, Right.EndSessions, Values.Ending) { Log = _ => Line.About("Log.SignedOut"), Undo = Undo.Never },
-            new(SecretsRevoked, Right.EndSessions, Values.Ending) { Log = _ => Line.About("Log.SecretsRevoked"), Undo = Undo.Never },
+            new(SecretsRevoked, Right.EndSessions, Values.Ending)
+            {
+                Log = _ => Line.About("Log.SecretsRevoked"),
+                Undo = Undo.Never,
+                Step = Step,
+            },
             new(Reset, Right.GiveAccess, Values.Opening) { Log = _ => Line.About("Log.Reset"), Undo = Undo.Never },
             // Recording the creator of a token limits it.
             new(Token, Right.GiveAccess, Values.Ending) { Log = _ => Line.About("Log.Token"), Undo = Undo.Never },
@@ -34,13 +36,7 @@ public static class CredentialKinds
                 Log = _ => Line.About("Log.TokenConfirmed"),
                 Undo = Undo.Never,
             },
-            new(AccessEnded, Right.GiveRole, Values.Ending)
-            {
-                Log = _ => Line.About("Log.AccessEnded"),
-                Undo = Undo.Needless,
-                Restriction = ProgramAccess,
-                NeedsRelease = _ => true,
-            },
+            new(AccessEnded, Right.GiveRole, Values.Ending) { Log = _ => Line.About("Log.AccessEnded"), Undo = Undo.Needless },
             new(OperatorToken, Right.Operate, Values.Text) { Log = d => Line.Of("Log.OperatorToken", d.Value), Undo = Undo.Never },
             new(HeldGrant, Right.ConfirmGrants, Values.Text)
             {

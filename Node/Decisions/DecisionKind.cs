@@ -1,6 +1,6 @@
 namespace Connect.Node.Decisions;
 
-/// <summary>The declaration of a kind of decision. Writing, repair, upgrade, import, erasure, the log and rewinds work from it
+/// <summary>The declaration of a kind of decision. Writing, repair, import, erasure, the log and rewinds work from it
 /// (docs/internals/decisions.md).</summary>
 /// <param name="Name">The stored property. With a final hyphen, the beginning of many, such as one for each reader of a channel.</param>
 /// <param name="Right">What its author needs.</param>
@@ -33,24 +33,11 @@ public sealed record DecisionKind(string Name, Right Right, Values Values)
     /// <summary>How an erasure changes the value; null if it has no content of anybody.</summary>
     public ErasedValue? Erasure { get; init; }
 
-    /// <summary>The schema step that all members need first; 0 if it can be decided during an upgrade.</summary>
+    /// <summary>The schema step that all members need first; 0 if every supported release knows the kind.</summary>
     public int Step { get; init; }
-
-    /// <summary>Replaces <see cref="Step"/> if values came with different releases.</summary>
-    public Func<string, int>? Steps { get; init; }
-
-    /// <summary>The stored words with which <c>connect upgrade</c> refuses to go back to a release that would ignore it.</summary>
-    public string? Restriction { get; init; }
-
-    /// <summary>The values for which <see cref="Step"/> and <see cref="Restriction"/> count.</summary>
-    public Func<string, bool> NeedsRelease { get; init; } = value => value.Length > 0;
 
     /// <summary>If it names a person or group: the property with the audience in which that counts.</summary>
     public string? NamesFor { get; init; }
-
-    public int StepOf(string value) => NeedsRelease(value) ? Steps?.Invoke(value) ?? Step : 0;
-
-    public string? RestrictionOf(string value) => NeedsRelease(value) ? Restriction : null;
 }
 
 /// <summary>A decision, as far as its line in the log depends on it.</summary>

@@ -20,12 +20,6 @@ public static class EntryKinds
         InvitationUsed = "invitation-used",
         InvitationsRevoked = "board-invitations";
 
-    /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
-    public const string ClosedBoard = "a board for members only",
-        Requirements = "sign-up requirements and blocked names";
-
-    public const int MembersOnlyStep = 15;
-
     /// <summary>The subject of all decisions on the board itself.</summary>
     public static readonly Guid Board = new("00000000-0000-7000-8000-626f61726400");
 
@@ -36,8 +30,6 @@ public static class EntryKinds
                 Log = SettingKinds.Changed,
                 Undo = Undo.Plain,
                 Question = _ => Line.Of("Rewind.Ask.Board"),
-                Step = MembersOnlyStep,
-                Restriction = ClosedBoard,
             },
             new(SignUp, Right.ChangeSettings, Values.OneOf("Everybody", "Invitation", "Approval", "Everybody"))
             {
@@ -50,8 +42,6 @@ public static class EntryKinds
                 Log = SettingKinds.Changed,
                 Undo = Undo.Plain,
                 Question = _ => Line.Of("Rewind.Ask.SignUp"),
-                Step = 20,
-                Restriction = Requirements,
             },
             new(Question, Right.ChangeSettings, Values.Requirement)
             {
@@ -70,8 +60,6 @@ public static class EntryKinds
                 Log = SettingKinds.Changed,
                 Undo = Undo.Plain,
                 Question = _ => Line.Of("Rewind.Ask.SignUp"),
-                Step = 20,
-                Restriction = Requirements,
             },
             new(NewMembers, Right.ChangeSettings, new(CompareLimits))
             {

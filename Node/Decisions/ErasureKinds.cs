@@ -33,25 +33,9 @@ public static class ErasureKinds
                     },
                 Undo = Undo.Never,
                 WhyFinal = Line.Of("Rewind.Not.Erased"),
-                Steps = StepOf,
             },
-            new(PostsErased, Right.CloseAccount, Erasing)
-            {
-                Log = _ => Line.About("Log.PostsErased"),
-                Undo = Undo.Never,
-                Step = StepOf(Account),
-            },
+            new(PostsErased, Right.CloseAccount, Erasing) { Log = _ => Line.About("Log.PostsErased"), Undo = Undo.Never },
         ];
 
     private static Values Erasing => Values.Events(_ => Effect.Restricts | Effect.Erases);
-
-    internal static int StepOf(string subject) =>
-        subject switch
-        {
-            Post or File => 1,
-            Account or Title => 15,
-            Report => 20,
-            InvitedAddress => 23,
-            _ => 13,
-        };
 }

@@ -3,11 +3,6 @@ namespace Connect.Node.Decisions;
 /// <summary>Decisions on ideas and requests for support, and on the template of a channel.</summary>
 public static class IdeaKinds
 {
-    public const int Step = 22;
-
-    /// <summary>Voters are told of a status from this step on. Earlier releases would name them in the export of who set it.</summary>
-    public const int VotersStep = 25;
-
     /// <summary>Topic: one of <see cref="Statuses"/>; empty for <see cref="Open"/>.</summary>
     public const string Status = "idea-status";
 
@@ -39,7 +34,6 @@ public static class IdeaKinds
                 CallsBack = true,
                 Undo = Undo.Plain,
                 IsUndoneInLog = _ => true,
-                Step = Step,
             },
             new(Assignee, Triage, Values.Text)
             {
@@ -49,14 +43,12 @@ public static class IdeaKinds
                 IsShown = true,
                 Undo = Undo.Plain,
                 IsUndoneInLog = _ => true,
-                Step = Step,
             },
             new(Template, Right.ChangeChannel, Values.Text)
             {
                 Log = _ => Line.About("Log.TopicTemplate"),
                 IsShown = true,
                 Undo = Undo.Plain,
-                Step = Step,
             },
         ];
 

@@ -15,9 +15,6 @@ public static class LookKinds
     /// <summary>On an account: the version of the banner that it has put away.</summary>
     public const string BannerClosed = "banner-closed";
 
-    /// <summary>Earlier releases would refuse the banner's picture, and would show in their log who has closed the banner.</summary>
-    public const int Step = 29;
-
     internal static IEnumerable<DecisionKind> All =>
         [
             OfBoard(Header, Line.Of("Log.HeaderColored")),
@@ -28,19 +25,9 @@ public static class LookKinds
             OfBoard(Front, Line.Of("Log.Front")),
             OfBoard(Boxes, Line.Of("Log.Boxes")),
             OfBoard(SideText, Line.Of("Log.SideText")),
-            new(BannerClosed, Right.KeepAccount, Values.Text)
-            {
-                Log = _ => Line.Of("Log.BannerClosed"),
-                Undo = Undo.Needless,
-                Step = Step,
-            },
+            new(BannerClosed, Right.KeepAccount, Values.Text) { Log = _ => Line.Of("Log.BannerClosed"), Undo = Undo.Needless },
         ];
 
     private static DecisionKind OfBoard(string name, Line logged) =>
-        new(name, Right.ChangeAppearance, Values.Text)
-        {
-            Log = _ => logged,
-            Undo = Undo.Plain,
-            Step = Step,
-        };
+        new(name, Right.ChangeAppearance, Values.Text) { Log = _ => logged, Undo = Undo.Plain };
 }

@@ -13,8 +13,6 @@ public static class NewcomerKinds
     /// <summary>On a channel: new accounts follow it.</summary>
     public const string Followed = "newcomers-follow";
 
-    public const int Step = 22;
-
     internal static IEnumerable<DecisionKind> All =>
         [
             new(Terms, Right.ChangeSettings, Values.Prohibition)
@@ -22,21 +20,13 @@ public static class NewcomerKinds
                 Log = d => d.IsYes ? Line.Of("Terms.LogOn") : Line.Of("Terms.LogOff"),
                 Undo = Undo.Plain,
                 Question = _ => Line.Of("Rewind.Ask.SignUp"),
-                Step = Step,
-                Restriction = "consent to the terms",
             },
             new(Consent, Right.KeepAccount, Values.Text) { Log = _ => Line.Of("Terms.LogAccepted"), Undo = Undo.Needless },
-            new(Greeting, Right.ChangeAppearance, Values.Text)
-            {
-                Log = _ => Line.Of("Newcomers.LogGreeting"),
-                Undo = Undo.Plain,
-                Step = Step,
-            },
+            new(Greeting, Right.ChangeAppearance, Values.Text) { Log = _ => Line.Of("Newcomers.LogGreeting"), Undo = Undo.Plain },
             new(Followed, Right.ChangeChannel, Values.Text)
             {
                 Log = d => d.IsYes ? Line.About("Newcomers.LogFollowed") : Line.About("Newcomers.LogUnfollowed"),
                 Undo = Undo.Plain,
-                Step = Step,
             },
         ];
 }

@@ -10,10 +10,6 @@ public static class PostKinds
         Handled = "handled",
         Word = "word";
 
-    /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
-    public const string HiddenVersions = "hidden versions of posts",
-        StaffNotes = "notes for staff";
-
     /// <summary>Values of <see cref="Review"/>. The last two are beginnings, and the cause follows.</summary>
     public const string Approved = "",
         Rejected = "rejected",
@@ -22,7 +18,7 @@ public static class PostKinds
         Waiting = "wait:",
         BeforeWord = Waiting + "word:";
 
-    /// <summary>The beginning of values of <see cref="Review"/> for what may be spam. Earlier releases hold them too.</summary>
+    /// <summary>The beginning of values of <see cref="Review"/> for what may be spam.</summary>
     public const string Suspect = Waiting + "spam:";
 
     /// <summary>A value of <see cref="Word"/> is one of these, a colon, and the word.</summary>
@@ -53,8 +49,6 @@ public static class PostKinds
             {
                 Log = d => d.Value.StartsWith(Values.Removed) ? Line.About("Log.VersionHidden") : Line.About("Log.VersionShown"),
                 Undo = Undo.Post,
-                Step = 12,
-                Restriction = HiddenVersions,
             },
             new(Review, Right.Review, Values.Ranked(RankOfReview, Disputed))
             {
@@ -62,9 +56,6 @@ public static class PostKinds
                 Undo = Undo.Queue,
                 IsUndoneInLog = value => value is Approved or Rejected,
                 Erasure = new(ErasureKinds.Post, $"IF(x.value LIKE '{BeforeWord}%', '{BeforeWord}{ErasureKinds.NoTitle}', x.value)"),
-                Step = 19,
-                Restriction = StaffNotes,
-                NeedsRelease = value => RankOfReview(value) < RankOfReview(Rejected),
             },
             new(Handled, Right.CloseReport, Values.Text)
             {

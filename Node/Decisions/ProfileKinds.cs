@@ -9,9 +9,6 @@ public static class ProfileKinds
         ShownTitle = "shown-title",
         Homonym = "account-homonym";
 
-    /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
-    public const string Names = "changed names";
-
     internal static IEnumerable<DecisionKind> All =>
         [
             new(Name, Right.EditProfile, Values.Text)
@@ -19,8 +16,6 @@ public static class ProfileKinds
                 Log = _ => Line.About("Log.Renamed"),
                 Undo = Undo.Plain,
                 Erasure = new(ErasureKinds.Account),
-                Step = 15,
-                Restriction = Names,
             },
             new(About, Right.EditProfile, Values.Text)
             {

@@ -8,11 +8,8 @@ public static class ProviderKinds
         Days = "board-confirm-days",
         Suspended = "suspended";
 
-    public const int Step = 22,
-        DefaultDays = 30,
+    public const int DefaultDays = 30,
         MaxDays = 365;
-
-    private const string Restriction = "rules for sign-in providers";
 
     internal static IEnumerable<DecisionKind> All =>
         [
@@ -21,16 +18,12 @@ public static class ProviderKinds
                 Log = d => d.IsEmpty ? Line.Of("Ours.LogOff") : Line.Of("Ours.LogOn", Described(d)),
                 Undo = Undo.Plain,
                 Question = _ => Line.Of("Ours.AskUndo"),
-                Step = Step,
-                Restriction = Restriction,
             },
             new(OfGroups, Right.ChangeSettings, new(CompareMappings) { Strictest = "" })
             {
                 Log = d => d.IsEmpty ? Line.Of("Ours.LogUnmapped") : Line.Of("Ours.LogMapped", Described(d)),
                 Undo = Undo.Plain,
                 Question = _ => Line.Of("Ours.AskUndo"),
-                Step = Step,
-                Restriction = Restriction,
             },
             new(Days, Right.ChangeSettings, Values.Ranked(value => DaysIn(value), "1"))
             {

@@ -26,7 +26,7 @@ public static class SettingKinds
     /// <summary>A value of <see cref="Formulas"/>. The empty one means "on" for a board founded with <see cref="FormulasStep"/>.</summary>
     public const string NoFormulas = "no";
 
-    /// <summary>The first schema step of a release with formulas. The editor of an earlier one would escape their signs.</summary>
+    /// <summary>The first schema step of a release with formulas.</summary>
     public const int FormulasStep = 29;
 
     internal static IEnumerable<DecisionKind> All =>
@@ -44,12 +44,7 @@ public static class SettingKinds
                 Undo = Undo.Plain,
                 Question = _ => Line.Of("Previews.AskUndo"),
             },
-            new(Formulas, Right.ChangeSettings, Values.Text)
-            {
-                Log = d => d.IsEmpty ? Changed(d) : Switched(d),
-                Undo = Undo.Plain,
-                Step = FormulasStep,
-            },
+            new(Formulas, Right.ChangeSettings, Values.Text) { Log = d => d.IsEmpty ? Changed(d) : Switched(d), Undo = Undo.Plain },
             // Crawlers are only asked, so these two change no right.
             new(Robots, Right.ChangeSettings, Values.Text) { Log = _ => Line.Of("Robots.LogRules"), Undo = Undo.Plain },
             new(NoAiCrawlers, Right.ChangeSettings, Values.Text)
@@ -86,7 +81,6 @@ public static class SettingKinds
         {
             Log = d => d.IsEmpty ? Line.Of("Log.FileDefault", title) : Line.Of("Log.FileSetting", title, d.Value + unit),
             Undo = Undo.Plain,
-            Step = 21,
         };
 
     private static DecisionKind FileType(string name, Term title) =>
@@ -94,7 +88,6 @@ public static class SettingKinds
         {
             Log = d => d.IsYes ? Line.Of("Log.FilesRefused", title) : Line.Of("Log.FilesAllowed", title),
             Undo = Undo.Plain,
-            Step = 21,
         };
 
     /// <summary>It only records a change of the settings of the ring.</summary>

@@ -3,8 +3,6 @@ namespace Connect.Node.Decisions;
 /// <summary>The decision that lets all writers of a channel edit a post.</summary>
 public static class SharedPostKinds
 {
-    public const int Step = 22;
-
     /// <summary>Post: <see cref="Values.Yes"/> or empty. The latest one of a post and its copies counts.</summary>
     public const string Shared = "post-shared";
 
@@ -19,7 +17,6 @@ public static class SharedPostKinds
                 Notice = (by, value) => value == Values.Yes ? Line.Of("Decided.PostShared", by) : Line.Of("Decided.PostUnshared", by),
                 Undo = Undo.Plain,
                 IsUndoneInLog = _ => true,
-                Step = Step,
             },
         ];
 }

@@ -12,18 +12,9 @@ public static class SpamKinds
     /// <summary>A value of <see cref="Rules"/>. The empty one means "on" for a board with <see cref="EntryKinds.Founded"/>.</summary>
     public const string Off = "off";
 
-    /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
-    public const string Screening = "spam blocks and checkers";
-
-    public const int Step = 22;
-
     internal static IEnumerable<DecisionKind> All =>
         [
-            // It has no restriction, because then no new board could go back. What it has held stays held there.
-            Kind(Rules, Values.Ranked(value => Array.IndexOf([Values.Yes, "", Off], value), Values.Yes), OfRules) with
-            {
-                Restriction = null,
-            },
+            Kind(Rules, Values.Ranked(value => Array.IndexOf([Values.Yes, "", Off], value), Values.Yes), OfRules),
             Kind(Throwaway, Values.Prohibition, d => Switched(d.IsYes, Line.Word("Spam.Throwaway"))),
             Kind(StopForumSpam, Values.Prohibition, d => Switched(d.IsYes, "StopForumSpam")),
             // The value is the encrypted key.
@@ -53,7 +44,5 @@ public static class SpamKinds
             Log = log,
             Undo = Undo.Plain,
             Question = _ => Line.Of("Rewind.Ask.SignUp"),
-            Step = Step,
-            Restriction = Screening,
         };
 }

@@ -20,8 +20,7 @@ public static class TimerKinds
     /// <summary>The reason of what a timer decides. It is English, so only the log shows it.</summary>
     public const string Reason = "timer";
 
-    public const int Step = 22,
-        MaxDays = 365;
+    public const int MaxDays = 365;
 
     internal static IEnumerable<DecisionKind> All =>
         [
@@ -52,7 +51,5 @@ public static class TimerKinds
             Log = log,
             Undo = Undo.Plain,
             IsUndoneInLog = _ => name != OfChannel,
-            Step = Step,
-            Restriction = "timers",
         };
 }

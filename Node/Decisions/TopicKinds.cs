@@ -1,5 +1,4 @@
 using System.Globalization;
-using Connect.Node.Database;
 
 namespace Connect.Node.Decisions;
 
@@ -50,8 +49,6 @@ public static class TopicKinds
                 Log = d => d.IsEmpty ? Line.About("Log.SlowModeOff") : Line.About("Log.SlowMode", Duration(SecondsIn(d.Value))),
                 Undo = Undo.Plain,
                 IsUndoneInLog = _ => true,
-                Step = 22,
-                Restriction = "slow mode",
             },
             new(Pinned, Right.ArrangeTopic, Values.Text)
             {
@@ -75,7 +72,6 @@ public static class TopicKinds
             {
                 Log = d => Line.About("Log.Audience", AudienceValues.TermOf(d.Value)),
                 Undo = Undo.Topic,
-                Step = BoardSchema.PrivatePlacesStep,
             },
             new(PostsMoved, Right.MovePosts, Values.Text)
             {
@@ -93,7 +89,6 @@ public static class TopicKinds
                 Log = d => d.IsEmpty ? Line.About("Log.ViewsRestored") : Line.About("Log.ViewsReset"),
                 Undo = Undo.Plain,
                 IsUndoneInLog = _ => true,
-                Step = 22,
             },
             new(Drawing, Right.ProtectDrawing, Values.Text) { Log = _ => Line.About("Log.Drawing"), Undo = Undo.Never },
             new(DrawingEdit, Right.ProtectDrawing, Values.Text)

@@ -108,7 +108,7 @@ public static partial class CoreTables
     public static readonly Table ProviderCheck = new()
     {
         Name = "provider_check",
-        Step = ProviderKinds.Step,
+        Step = 22,
         Columns =
         [
             Id("account_id"),

@@ -41,7 +41,7 @@ public static partial class CoreTables
     public static readonly Table SignUp = new()
     {
         Name = "sign_up",
-        Step = SpamKinds.Step,
+        Step = 22,
         Columns = [Id("account_id"), Number("network", ushort.MaxValue), Number("verdict", byte.MaxValue)],
         Owner = "account_id",
         Place = Place.Internal,

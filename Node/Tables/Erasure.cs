@@ -76,9 +76,6 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
     public static IReadOnlyList<Erasure> OfCopies(params Erasure[] rules) =>
         [.. rules.Select(rule => rule with { Needs = RestrictionKind.Copies })];
 
-    /// <summary>The schema step that all members need before such a subject is erased. Otherwise their rows would differ.</summary>
-    public static int StepOf(string kind) => ErasureKinds.StepOf(kind);
-
     /// <summary>What a table loses: what it declares, and its private rows when their account is closed. These rows stay, because a repair
     /// would bring them back. They become their own owners, and have no content.</summary>
     public static IEnumerable<Erasure> In(Table table) =>

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.Node.Database;
-using Connect.Node.Decisions;
 using Dapper;
 
 namespace Connect.Node.Tables;
@@ -9,22 +8,22 @@ namespace Connect.Node.Tables;
 /// the words, so they must not change. They have at most 40 characters.</summary>
 public static class RestrictionKind
 {
-    public const string Bans = AccountKinds.Bans,
-        ReadOnly = AccountKinds.ReadOnlyAccounts,
-        Versions = PostKinds.HiddenVersions,
+    public const string Bans = "bans",
+        ReadOnly = "read-only accounts",
+        Versions = "hidden versions of posts",
         Erasures = "erased drawings, documents and accounts",
-        Names = ProfileKinds.Names,
-        Writers = ChannelKinds.SomeWriters,
+        Names = "changed names",
+        Writers = "channels in which only some can write",
         Tokens = "tokens for other people",
         Calendars = "erasing personal calendar addresses",
         InvitationTexts = "erasing the texts of invitations",
-        Merges = AccountKinds.Merges,
-        Removals = AccountKinds.Removals,
-        MembersOnly = EntryKinds.ClosedBoard,
-        SignUp = EntryKinds.Requirements,
+        Merges = "merged accounts",
+        Removals = "removals of all posts",
+        MembersOnly = "a board for members only",
+        SignUp = "sign-up requirements and blocked names",
         MailHost = "a mail server that was set in the browser",
         SeparateLinks = "sign-in providers with links of their own",
-        StaffNotes = PostKinds.StaffNotes,
+        StaffNotes = "notes for staff",
         ReportCopies = "erasing the copies in open reports (close these first)",
         FilesInBucket = "files in a bucket (first run: connect files move database)",
         LargeFiles = "files above 8 MiB (erase these first)",
@@ -42,7 +41,7 @@ public static class RestrictionKind
         Variants = "dates with their own time or place",
         OwnEdits = "hidden versions of shared posts",
         Clocks = "changes with a time in the future",
-        ProgramAccess = CredentialKinds.ProgramAccess;
+        ProgramAccess = "limits of programs and tokens";
 
     /// <summary>Far more than there are, so that none is left out.</summary>
     private const int MaxKinds = 100;
@@ -88,7 +87,7 @@ public static class RestrictionKind
             InvitedAddresses or Silence or Rounds or OwnEdits => 23,
             Series => 24,
             Variants => 29,
-            _ => DecisionKinds.All.FirstOrDefault(d => d.Restriction == kind && d.Step > 0)?.Step ?? BoardSchema.Steps.Count,
+            _ => BoardSchema.Steps.Count,
         };
 
     /// <summary>The end of a sentence about a release, after "does" or "may"; null if it enforces all these kinds.</summary>

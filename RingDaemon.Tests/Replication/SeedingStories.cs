@@ -55,9 +55,7 @@ public sealed class MariaDbSeedingTests(TestServers servers, ITestOutputHelper o
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => SeedAsync(newcomer, donor));
         Assert.Contains("draft", refusal.Message, StringComparison.Ordinal);
 
-        await donor.AdminAsync(
-            $"ALTER SQL SECURITY INVOKER VIEW connect.{BoardSchema.StepView} AS SELECT {BoardSchema.PrivatePlacesStep} AS step"
-        );
+        await donor.AdminAsync($"ALTER SQL SECURITY INVOKER VIEW connect.{BoardSchema.StepView} AS SELECT 3 AS step");
         Assert.Equal(SeedOutcome.Done, (await SeedAsync(newcomer, donor)).Outcome);
         foreach (var server in new[] { donor, newcomer })
             server.Dispose();

@@ -1,6 +1,5 @@
 using Connect.Cli.Machines;
 using Connect.Node.Database;
-using Connect.Node.Decisions;
 using Connect.Node.Ring;
 using Connect.Node.Tables;
 
@@ -22,7 +21,7 @@ public sealed class ReleaseGuardTests
 
     [Fact]
     public void A_release_starts_after_any_of_its_own_decisions() =>
-        Assert.Null(ReleaseGuard.Refusal(Version, NoNote, DecisionKinds.All.Select(kind => kind.Restriction).OfType<string>(), []));
+        Assert.Null(ReleaseGuard.Refusal(Version, NoNote, [RestrictionKind.Bans], []));
 
     [Fact]
     public void A_later_restriction_in_the_note_the_data_or_on_a_member_is_named()

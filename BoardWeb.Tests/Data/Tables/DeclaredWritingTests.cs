@@ -45,8 +45,10 @@ public sealed class DeclaredWritingTests(MariaDbStage stage)
                 reason = "",
             }
         );
-        var imported = await node.Service<BoardImport>().ImportAsync(line, id, CancellationToken.None);
-        Assert.Contains("Upgrade", Assert.Single(imported.Refused).Why, StringComparison.Ordinal);
+        var early = await Assert.ThrowsAsync<FormatException>(() =>
+            node.Service<BoardImport>().ImportAsync(line, id, CancellationToken.None)
+        );
+        Assert.Contains("Upgrade", early.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;

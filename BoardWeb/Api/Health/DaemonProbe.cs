@@ -37,7 +37,6 @@ public sealed class DaemonProbe(
     private volatile Func<string>? _readOnly;
     private volatile NodeReport? _report;
     private volatile string _lastError = "";
-    private volatile int _schemaStep = 1;
     private volatile int _writableSchemaStep = BoardSchema.Floor;
     private int? _sessionRenewals;
     private bool _changedOutOfService;
@@ -61,8 +60,6 @@ public sealed class DaemonProbe(
 
     /// <summary>The daemon answers, and knows that all members have run <see cref="BoardSchema.Floor"/>.</summary>
     public bool AllHaveFloor => IsFresh && _report is { SchemaStep: >= BoardSchema.Floor };
-
-    public int SchemaStep => IsFresh ? _schemaStep : 1;
 
     /// <summary>As <see cref="IWriteState.LastSchemaStep"/>.</summary>
     public int LastSchemaStep => _writableSchemaStep;
@@ -147,7 +144,6 @@ public sealed class DaemonProbe(
             if (sender.MayBeReplaced && !report.MayBeReplaced)
                 shared.ReadNow(); // they have the answer
             sender.Update(report);
-            _schemaStep = report.SchemaStep;
             _reachesAll = !report.Members.Any(member => member.State is NodeState.Suspect or NodeState.Unreachable);
             _seesOthers = report.Members.Any(member => member.Name != settings.Name && member.State == NodeState.Alive);
             if (report is { Writable: true, SchemaStep: >= BoardSchema.Floor })

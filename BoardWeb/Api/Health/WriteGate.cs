@@ -12,9 +12,6 @@ public sealed class WriteGate(DaemonProbe daemon, Heartbeats heartbeats) : IWrit
     public string? WhyOnlyRead => daemon.WhyOnlyRead;
 
     /// <inheritdoc/>
-    public int SchemaStep => daemon.SchemaStep;
-
-    /// <inheritdoc/>
     public int LastSchemaStep => daemon.LastSchemaStep;
 
     /// <inheritdoc/>

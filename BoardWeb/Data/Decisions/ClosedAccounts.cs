@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -19,7 +18,7 @@ public sealed class ClosedAccounts(BoardDatabase database)
 
     /// <summary>An SQL condition for the topic <c>x</c>. A discussion keeps its title, because it belongs to the others too. Notes and
     /// held posts make no discussion. A title or tag from the other side of a partition can be later than the erasure.</summary>
-    public string HasOwnTitle =>
+    public static string HasOwnTitle =>
         $"""
             EXISTS (SELECT 1 FROM post p WHERE p.topic_id = x.id)
             AND NOT EXISTS (SELECT 1 FROM post p WHERE p.topic_id = x.id AND p.author_id NOT IN @authors

@@ -1,9 +1,7 @@
 using System.Data.Common;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 using static Connect.Node.Database.UnconfirmedTokens;
 

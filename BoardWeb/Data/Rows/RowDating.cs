@@ -2,7 +2,6 @@ using System.Data.Common;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Rows;
 

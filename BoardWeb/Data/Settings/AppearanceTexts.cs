@@ -1,5 +1,4 @@
 using System.Text;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Tables;
 using Dapper;

@@ -17,10 +17,6 @@ public interface IWriteState
     /// </summary>
     string? WhyOnlyRead => null;
 
-    /// <summary>The last schema step that all members have run, and 1 if that is not known. Nothing may be written that needs a later
-    /// one.</summary>
-    int SchemaStep => 1;
-
     /// <summary>The last schema step that all members had run when writes were last allowed, at least <see cref="BoardSchema.Floor"/>.
     /// Nothing may be written that needs a later one. It stays when the daemon falls silent, so a write that has begun loses no
     /// rows.</summary>
@@ -28,7 +24,4 @@ public interface IWriteState
 
     /// <summary>No member is down or on the other side of a partition, as far as the daemon knows.</summary>
     bool ReachesAll => false;
-
-    /// <summary>All members hide private places. If not, nothing can be made private, because the others would show it.</summary>
-    bool HidesPrivatePlaces => LastSchemaStep >= BoardSchema.PrivatePlacesStep;
 }

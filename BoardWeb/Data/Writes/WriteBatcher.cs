@@ -104,17 +104,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <inheritdoc cref="IWriteState.Closed"/>
     public string? Closed => _gate.Closed;
 
-    /// <inheritdoc cref="IWriteState.HidesPrivatePlaces"/>
-    public bool HidesPrivatePlaces => _gate.HidesPrivatePlaces;
-
-    /// <summary>All members have run this schema step. Rows that need a later one are refused.</summary>
+    /// <summary>All members have run this schema step. Rows that need a later one are refused. Ask only for steps after
+    /// <see cref="BoardSchema.Floor"/>.</summary>
     public bool AllHave(int step) => _gate.LastSchemaStep >= step;
-
-    /// <summary>Why the tables of a schema step cannot be written, as a message for the user; null if they can.</summary>
-    public string? WhyNotWritable(int step) => _gate.Closed ?? (AllHave(step) ? null : T["NeedsUpgrade"]);
-
-    /// <inheritdoc cref="IWriteState.Closed"/>
-    public string? Closed => _gate.Closed;
 
     /// <summary>The number of waiting writes.</summary>
     public int Queued => _queue.Reader.Count;

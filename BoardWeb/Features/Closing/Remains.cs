@@ -32,7 +32,7 @@ public sealed class Remains(ClosedAccounts accounts, WriteBatcher writes, Merged
             Guid[] all = [.. some.Select(account => account.Key)];
             Guid[] erasing = [.. some.Where(account => account.Value).Select(account => account.Key)];
             await EraseAsync(CoreTables.Post, erasing, ClosedAccounts.IsLeft, OfPost, cancel);
-            await EraseAsync(CoreTables.Topic, erasing, accounts.HasOwnTitle, OfTitle, cancel);
+            await EraseAsync(CoreTables.Topic, erasing, ClosedAccounts.HasOwnTitle, OfTitle, cancel);
             await EraseAsync(CoreTables.File, erasing, ClosedAccounts.IsLeft, OfFile, cancel);
             await EraseAsync(CoreTables.File, all, $"{IsAvatar} AND {ClosedAccounts.IsLeft}", OfFile, cancel);
             foreach (var step in steps)

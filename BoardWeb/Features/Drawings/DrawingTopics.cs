@@ -2,7 +2,6 @@ using System.Security.Claims;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
@@ -19,11 +18,7 @@ internal sealed class DrawingTopics : ITopicKind, ITopicField
         if (format.Fault() is { } fault)
             return new(TopicAddition.Invalid(fault));
         var text = format.ToString();
-        return new(
-            new TopicAddition(CoreTables.DrawingEdit.Step, text, ids =>
-                [new NewDecision(ids.Next(), ids.Topic, Name, text, ids.Author, "")]
-            )
-        );
+        return new(new TopicAddition(text, ids => [new NewDecision(ids.Next(), ids.Topic, Name, text, ids.Author, "")]));
     }
 
     public object? ValueOf(IFormCollection form)

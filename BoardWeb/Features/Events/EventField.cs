@@ -22,7 +22,7 @@ internal sealed class EventField(TimeProvider time) : ITopicField
     }
 
     private static TopicAddition AdditionOf(EventPlan plan) =>
-        new((plan.IsDated ? CoreTables.EventSeries : CoreTables.TopicEvent).Step, EventTable.TextOf(plan), ids =>
+        new(EventTable.TextOf(plan), ids =>
             [.. SeriesTables.Rows(ids.Next, ids.Post, ids.Author, plan, null), plan.ToRow(ids.Next(), ids.Post, ids.Author)]
         )
         {

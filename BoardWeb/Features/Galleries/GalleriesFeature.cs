@@ -4,7 +4,6 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Web;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Galleries;
 
@@ -19,7 +18,7 @@ internal sealed class GalleriesFeature : Feature
         services.AddSingleton<GalleryTable>().AddSingleton<GalleryOrder>().AddSingleton<GalleryUploads>().AddSingleton<PictureErasure>();
         services.AddProjection<DisplacedPictures>();
         services.AddSearched<PicturesInSearch>();
-        services.AddSingleton(new ChannelKind(Kind, "pictures", CoreTables.Document.Step));
+        services.AddSingleton(new ChannelKind(Kind, "pictures"));
         services.AddSingleton(new ErrorFormat(["/api/upload", "/api/list_keys", "/api/key"], GalleryEndpoints.Failure));
         services.AddSingleton(new PagePart(PageSlot.Pools, "/Features/Galleries/_DeleteLink.cshtml"));
     }

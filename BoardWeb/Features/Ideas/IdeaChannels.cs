@@ -13,12 +13,12 @@ public sealed class IdeaChannels(DecisionWriter decisions, WriteBatcher writes)
     /// <summary>The view with the reader's own assignments. All others are statuses.</summary>
     public const string Mine = "mine";
 
-    public static readonly ChannelKind Ideas = new("ideas", "list", IdeaKinds.Step)
+    public static readonly ChannelKind Ideas = new("ideas", "list")
     {
         Views = isSignedIn => ViewsOf(T["Ideas.MostVotes"], [IdeaKinds.Planned, IdeaKinds.InProgress], isSignedIn),
     };
 
-    public static readonly ChannelKind Support = new("support", "list", IdeaKinds.Step)
+    public static readonly ChannelKind Support = new("support", "list")
     {
         Views = isSignedIn => ViewsOf(Idea.NameOf(IdeaKinds.Open), [IdeaKinds.InProgress, IdeaKinds.Waiting], isSignedIn),
         IsForQuestions = true,

@@ -6,7 +6,6 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
-using Connect.Node.Decisions;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -20,7 +19,7 @@ public sealed class IdeaVotes(BoardDatabase database, ChangeFeed feed, IdeaDirec
     public static readonly Table Declaration = new()
     {
         Name = "idea_vote",
-        Step = IdeaKinds.Step,
+        Step = 22,
         Columns = [Column.Id("topic_id"), Column.Id("author_id"), Column.Flag("given")],
         Key = ["topic_id", "author_id"],
         Owner = "author_id",

@@ -22,7 +22,7 @@ public sealed class TopicTemplates(BoardDatabase database, DecisionReader decisi
     public static readonly Table Declaration = new()
     {
         Name = "topic_template",
-        Step = IdeaKinds.Step,
+        Step = 22,
         Columns = [Column.Id("channel_id"), Column.Id("author_id"), Column.Text("body", MaxLength).Setting()],
         Owner = "author_id",
         Needs = (Right.ChangeChannel, null),

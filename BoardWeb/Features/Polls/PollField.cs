@@ -2,7 +2,6 @@ using System.Security.Claims;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Polls;
 
@@ -25,7 +24,7 @@ internal sealed class PollField(TimeProvider time) : ITopicField
     private static TopicAddition Plan(PollWording wording, DateTimeOffset? end)
     {
         var key = $"poll {wording.IsMultiple} {wording.Limit} {wording.IsSecret} {end?.ToUnixTimeMilliseconds()} {wording.Text}";
-        return new(CoreTables.Poll.Step, key, Rows) { Text = wording.Text };
+        return new(key, Rows) { Text = wording.Text };
 
         IEnumerable<NewRow> Rows(NewTopicIds ids)
         {

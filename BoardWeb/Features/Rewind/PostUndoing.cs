@@ -1,11 +1,8 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
-using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Decisions;
@@ -13,7 +10,7 @@ using Connect.Node.Decisions;
 namespace Connect.BoardWeb.Features.Rewind;
 
 /// <summary>Edits, deletions and hidden versions. The revisions say what happened, because those of an author are not in the log.</summary>
-internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders readers, ChangeFeed feed) : IUndoRule
+internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders readers) : IUndoRule
 {
     /// <summary>The number of posts in one query for their texts, and of one topic in one plan.</summary>
     private const int PostsAtOnce = 25;
@@ -35,7 +32,7 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
                     ),
                 cancel
             );
-            var parents = await scope.Database.ReadAsync(c => PostParents.OfTasks(c, feed, revisions), cancel);
+            var parents = await scope.Database.ReadAsync(c => PostParents.OfTasks(c, revisions), cancel);
             foreach (var same in some)
             {
                 var (post, family) = (same.First()[^1], same.SelectMany(path => path, (_, copy) => copy.Id).ToHashSet());

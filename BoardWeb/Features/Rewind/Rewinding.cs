@@ -95,10 +95,7 @@ public sealed class Rewinding(
             )
         );
         var through = await acts.ThroughAsync(person, from, to, cancel);
-        var (scope, steps) = (
-            new UndoScope(user, person, from, to, open, database, decisions) { Acts = acts, Through = through },
-            new List<UndoStep>()
-        );
+        var (scope, steps) = (new UndoScope(user, person, from, to, open, database, decisions) { Through = through }, new List<UndoStep>());
         foreach (var rule in rules)
             steps.AddRange(await rule.ExamineAsync(scope, cancel));
         var known = steps.SelectMany(step => step.Entries, (_, entry) => entry.Id).ToHashSet();

@@ -3,7 +3,6 @@ using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Reading.Notifications;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rides;
 
@@ -18,7 +17,7 @@ internal sealed class RidesFeature : Feature
         services.AddSingleton<RideEditor>().AddSingleton<RideMessages>().AddSingleton<OwnRides>().AddSingleton<LiveRides>();
         services.AddSearched<RidesInSearch>();
         services.AddSingleton<IClosingStep, RideClosing>();
-        services.AddSingleton(new ChannelKind(Kind, "rides", CoreTables.Document.Step) { UsesTimeZone = true });
+        services.AddSingleton(new ChannelKind(Kind, "rides") { UsesTimeZone = true });
         services.AddSingleton<INoticeDetails, RideNoticeDetails>();
         foreach (var kind in RideNotice.Kinds)
             services.AddSingleton(kind);

@@ -40,11 +40,11 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
         if (fault is not null)
             return TopicAddition.Invalid(fault);
         if (typed.Count == 0)
-            return new(0, "", _ => []);
+            return new("", _ => []);
         var known = await SharedWithAsync(channel.Id, user, cancel);
         var (names, after) = (await ResolveAsync(typed, known, cancel), known.Table.LatestChange);
         // Without the names, because a repeated request can find other spellings.
-        return new(CoreTables.TopicTag.Step, "", to => names.Select(name => Row(to.Next(), to.Topic, to.Author, name, after, true)))
+        return new("", to => names.Select(name => Row(to.Next(), to.Topic, to.Author, name, after, true)))
         {
             Text = string.Join(", ", names),
         };

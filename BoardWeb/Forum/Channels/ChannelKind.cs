@@ -3,8 +3,7 @@ namespace Connect.BoardWeb.Forum.Channels;
 /// <summary>What a channel can have besides its topics. A feature registers it as a service.</summary>
 /// <param name="Name">As it is stored. It needs the texts <c>ChannelKind.NAME</c> and <c>ChannelTab.NAME</c>.</param>
 /// <param name="Page">The channel opens with <c>/c/SLUG/PAGE</c>.</param>
-/// <param name="Step">The schema step that all members need.</param>
-public sealed record ChannelKind(string Name, string Page, int Step)
+public sealed record ChannelKind(string Name, string Page)
 {
     /// <summary>The view that is the ordinary list of topics.</summary>
     public const string Latest = "latest";

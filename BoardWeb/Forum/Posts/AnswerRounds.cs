@@ -18,11 +18,6 @@ internal sealed class AnswerRounds(string part)
 
     private static readonly RowOrder Order = new(CoreTables.AnswerRound);
 
-    /// <summary>For a part that has earlier answers, while a member lacks the table.</summary>
-    public static Refusal NeedsUpgrade => new(StatusCodes.Status503ServiceUnavailable, T["AnewNeedsUpgrade"]);
-
-    public static bool CanBegin(WriteBatcher writes) => writes.AllHave(CoreTables.AnswerRound.Step);
-
     /// <summary>From when on answers count.</summary>
     /// <param name="rounds">Those of one post, oldest first.</param>
     public static DateTimeOffset StartOf(IEnumerable<AnswerRound> rounds) => rounds.LastOrDefault()?.From ?? DateTimeOffset.UnixEpoch;
@@ -40,11 +35,7 @@ internal sealed class AnswerRounds(string part)
     public IReadOnlyList<NewRow> Rows(Func<Guid> next, Guid post, Guid by, DateTimeOffset? from = null)
     {
         var id = next();
-        return
-        [
-            new NewRow(id, CoreTables.AnswerRound, [post, by, part, (from ?? Uuid7.TimeOf(id)).ToUnixTimeMilliseconds()]),
-            new NewRestriction(next(), RestrictionKind.Rounds),
-        ];
+        return [new NewRow(id, CoreTables.AnswerRound, [post, by, part, (from ?? Uuid7.TimeOf(id)).ToUnixTimeMilliseconds()])];
     }
 
     /// <summary>Oldest first.</summary>

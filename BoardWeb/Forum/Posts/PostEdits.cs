@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.Node.Database;
 
@@ -18,8 +17,8 @@ internal sealed class PostEdits
         (_ofWords, _ticks) = (ofWords, ticks);
 
     /// <summary>It reads only the texts that may have tasks.</summary>
-    /// <param name="feed">With it, a further query also finds the ticks that had not seen the edit before them.</param>
-    public static PostEdits Of(DbConnection connection, Guid[] posts, ChangeFeed? feed = null)
+    /// <param name="readsParents">A further query also finds the ticks that had not seen the edit before them.</param>
+    public static PostEdits Of(DbConnection connection, Guid[] posts, bool readsParents = false)
     {
         var sql = $"""
             SELECT r.post_id, r.id, r.author_id, ({NameQueries.IsOpen("r.author_id")}) AS is_open,
@@ -36,7 +35,7 @@ internal sealed class PostEdits
         {
             var first = PostTicks.Original(ofPost.Key, Guid.Empty, texts.GetValueOrDefault(ofPost.Key));
             List<Revision> edits = [.. ofPost.Select(row => first with { Id = Ids.Of(row.Id), Body = row.Body })];
-            var found = new PostTicks([first, .. edits], feed is null ? null : PostParents.OfTasks(connection, feed, edits));
+            var found = new PostTicks([first, .. edits], readsParents ? PostParents.OfTasks(connection, edits) : null);
             foreach (var tick in edits.Where(edit => found.Contains(edit.Id)))
                 ticks[tick.Id] = found.SourceOf(tick).Id;
         }

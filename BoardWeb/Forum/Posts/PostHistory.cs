@@ -15,14 +15,7 @@ public sealed record HistoryStep(PostChange Change, string? Changes)
 }
 
 /// <summary>Reads the history of a post and compares its versions. Comparisons are kept, because texts never change.</summary>
-public sealed class PostHistory(
-    PostReader posts,
-    DecisionReader decisions,
-    ReadAccess access,
-    BoardDatabase database,
-    ChangeFeed feed,
-    ISharedPosts shared
-)
+public sealed class PostHistory(PostReader posts, DecisionReader decisions, ReadAccess access, BoardDatabase database, ISharedPosts shared)
 {
     /// <summary>The number of latest entries whose changes are shown at once. Comparing texts takes time.</summary>
     private const int OpenSteps = 3;
@@ -131,7 +124,7 @@ public sealed class PostHistory(
             changes.Insert(changes.FindLastIndex(change => change.Kind == RevisionKind.Edit) + 1, edit);
         }
         var parents = changes.Skip(1).Any(PostParents.MayBeTick)
-            ? await database.ReadAsync(c => PostParents.OfTasks(c, feed, changes), cancel)
+            ? await database.ReadAsync(c => PostParents.OfTasks(c, changes), cancel)
             : null;
         var rule = new VersionAccess(post, viewer, past, await shared.SharedSinceAsync(post, cancel));
         return (changes, rule.Filter(changes, new(changes, parents), new(hidden, post.AuthorId)), past);

@@ -1,7 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
-using Connect.Node.Decisions;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -13,7 +11,7 @@ internal static class PostParents
     public static readonly Table Declaration = new()
     {
         Name = "edit_parent",
-        Step = SharedPostKinds.Step,
+        Step = 22,
         Columns = [Column.Id("parent_id").OrNull()],
         Owner = null,
         Place = Place.Internal,
@@ -33,8 +31,8 @@ internal static class PostParents
             .ToDictionary(row => Ids.Of(row.Id), row => Ids.OrNull(row.Parent) ?? Guid.Empty);
 
     /// <summary>The parents that <see cref="PostTicks"/> needs. Texts without tasks cost no query.</summary>
-    public static Dictionary<Guid, Guid> OfTasks(DbConnection connection, ChangeFeed feed, IEnumerable<Revision> changes) =>
-        changes.Where(MayBeTick).Select(edit => edit.Id).ToList() is [_, ..] edits && feed.Has(Declaration) ? Read(connection, edits) : [];
+    public static Dictionary<Guid, Guid> OfTasks(DbConnection connection, IEnumerable<Revision> changes) =>
+        changes.Where(MayBeTick).Select(edit => edit.Id).ToList() is [_, ..] edits ? Read(connection, edits) : [];
 
     public static bool MayBeTick(Revision change) => change.Kind == RevisionKind.Edit && TaskLines.MayBeIn(change.Body ?? "");
 }

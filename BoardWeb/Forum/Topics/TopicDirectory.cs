@@ -37,7 +37,7 @@ public sealed class TopicDirectory(
     /// <summary>How many such queries run at the same time at the start. No page needs the server yet.</summary>
     private const int QueriesAtStart = 3;
 
-    private readonly TopicEntryReader _entries = new(feed, groups.Known, dates);
+    private readonly TopicEntryReader _entries = new(groups.Known, dates);
     private readonly PostJournal _journal = new(feed.Versions);
     private volatile TaskCompletionSource _reset = new();
     private long _postsVersion;

@@ -26,9 +26,8 @@ public interface ITopicField
 public readonly record struct NewTopicIds(Func<Guid> Next, Guid Topic, Guid Post, Guid Author);
 
 /// <summary>What an <see cref="ITopicField"/> saves in the transaction of a new topic.</summary>
-/// <param name="Step">The schema step that all members need.</param>
 /// <param name="Key">All that the user chose. A request with another key is about another topic.</param>
-public sealed record TopicAddition(int Step, string Key, Func<NewTopicIds, IEnumerable<NewRow>> Rows)
+public sealed record TopicAddition(string Key, Func<NewTopicIds, IEnumerable<NewRow>> Rows)
 {
     /// <summary>What is wrong, as a message for the user; null if the value is valid.</summary>
     public string? Fault { get; init; }
@@ -36,5 +35,5 @@ public sealed record TopicAddition(int Step, string Key, Func<NewTopicIds, IEnum
     /// <summary>The words of the user. The word list applies to them as to the title.</summary>
     public string Text { get; init; } = "";
 
-    public static TopicAddition Invalid(string fault) => new(0, "", _ => []) { Fault = fault };
+    public static TopicAddition Invalid(string fault) => new("", _ => []) { Fault = fault };
 }

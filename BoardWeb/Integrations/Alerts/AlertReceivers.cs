@@ -73,7 +73,7 @@ public sealed class AlertReceivers(
     private IEnumerable<(byte[], string)> Addresses(DbConnection connection) =>
         connection.Query<(byte[], string)>(
             $"""
-            SELECT m.account_id, m.address FROM mail_address m WHERE m.account_id IN @ids AND {MailAddresses.IsInUse(feed)}
+            SELECT m.account_id, m.address FROM mail_address m WHERE m.account_id IN @ids AND {MailAddresses.IsInUse()}
             ORDER BY m.account_id LIMIT {MaxAdministrators}
             """,
             new { ids = decisions.WithRole(connection, Roles.Administrator).Select(Ids.Bytes) }

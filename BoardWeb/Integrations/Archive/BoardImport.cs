@@ -1,14 +1,11 @@
 using System.Data.Common;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
-using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
-using Connect.BoardWeb.Publishing;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
@@ -29,7 +26,6 @@ public sealed record Imported(int Written, int Known, IReadOnlyList<RefusedObjec
 /// posts do not pass the checks of <c>Posting</c>, because they were published before.</summary>
 public sealed class BoardImport(
     BoardDatabase database,
-    ChangeFeed feed,
     DecisionReader decisions,
     WriteBatcher writes,
     ImportedContents contents,
@@ -122,7 +118,7 @@ public sealed class BoardImport(
             refused.Add(new(rows[(row.Table, row.Id)].Line, LocalConversations.Refusal));
         }
         // Refusing only such a line could import what it restricts without it.
-        if (missing.Exists(row => !writes.AllHave(row.Table.Step)))
+        if (missing.Exists(row => !writes.AllHave(row.SchemaStep)))
             throw new FormatException(T["NeedsUpgrade"]);
         refused.Sort((a, b) => a.Line - b.Line);
         if (missing.Count == 0 || onlyChecks)
@@ -132,7 +128,7 @@ public sealed class BoardImport(
             : [];
         var topics = await database.ReadAsync(c => TopicsOf(c, missing), cancel);
         var grown = await database.ReadAsync(c => GrownTopics.Of(c, decisions, missing), cancel);
-        var logged = await database.ReadAsync(c => ImportedAuthors.ToLog(feed, c, missing, by, time.GetUtcNow()), cancel);
+        var logged = await database.ReadAsync(c => ImportedAuthors.ToLog(c, missing, by, time.GetUtcNow()), cancel);
         logged.AddRange(await database.ReadAsync(c => UnusedDefaults.Merges(c, missing), cancel));
         logged.AddRange(await database.ReadAsync(c => ImportedEntry.Decisions(c, decisions, missing), cancel));
         if (hadFormulas is { } isOn && isOn != board.Current.HasFormulas)

@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
@@ -11,7 +10,7 @@ namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>Leaves out the rows about posts and groups that an export must not contain (docs/use/archive.md). An account's name on a row
 /// does not prove that it wrote the words: moves copy them, and edits repeat them.</summary>
-public sealed class ExportGate(BoardDatabase database, PostReader posts, DecisionReader decisions, GroupDirectory groups, ChangeFeed feed)
+public sealed class ExportGate(BoardDatabase database, PostReader posts, DecisionReader decisions, GroupDirectory groups)
 {
     /// <param name="rows">Rows of one table.</param>
     /// <param name="owner">The reader of an export of own data; null for that of the board.</param>
@@ -47,7 +46,8 @@ public sealed class ExportGate(BoardDatabase database, PostReader posts, Decisio
             return rows;
         var decided = await database.ReadAsync(c => decisions.Of(c, ids), cancel);
         var (stored, shown) = (await posts.UncheckedAsync(ids, cancel), await posts.FindAsync(ids, reader, cancel));
-        var edits = table == CoreTables.PostRevision ? await database.ReadAsync(c => PostEdits.Of(c, [.. ids], feed), cancel) : null;
+        var edits =
+            table == CoreTables.PostRevision ? await database.ReadAsync(c => PostEdits.Of(c, [.. ids], readsParents: true), cancel) : null;
         return rows.FindAll(row =>
         {
             var id = row.IdIn(column);

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
@@ -19,7 +18,6 @@ internal static class ImportedAuthors
     private const int NamesAtOnce = 50;
 
     public static List<(Guid Account, string Property, string Value)> ToLog(
-        ChangeFeed feed,
         DbConnection connection,
         List<ImportedRow> rows,
         Guid by,
@@ -42,7 +40,7 @@ internal static class ImportedAuthors
         return
         [
             .. added.Where(IsTaken).Select(r => (r.Id, AccountProperty.Homonym, "")),
-            .. Unlogged(DecisionProperty.Imported, authors.Except([by]), Delegation.IsUsed(feed))
+            .. Unlogged(DecisionProperty.Imported, authors.Except([by]), Delegation.IsUsed)
                 .Union(Unlogged(DecisionProperty.Imported, existing, hasMessages)),
             .. Unlogged(AccountProperty.ImportedSignIn, opened.Count > 0 ? [by] : [], "TRUE"),
             .. opened

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Mail;
@@ -12,7 +11,7 @@ namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>A password or an address opens an account. So an import writes them only for imported accounts that nobody has used here.
 /// Otherwise an administrator could take over an account, and a newer dump could bring back what its owner has replaced.</summary>
-public abstract class ImportedSignIn(ChangeFeed feed) : IImportRule
+public abstract class ImportedSignIn : IImportRule
 {
     public abstract string Type { get; }
 
@@ -24,7 +23,7 @@ public abstract class ImportedSignIn(ChangeFeed feed) : IImportRule
         var added = rows.Where(r => r.Table == CoreTables.Account).Select(r => r.Id).ToHashSet();
         // The first password would make a program's account a person's, and so free the tokens that it has handed out.
         var sql = $"""
-            SELECT a.id, a.node, {Delegation.IsUsed(feed)} OR NOT {NameQueries.IsOpen("a.id")}
+            SELECT a.id, a.node, {Delegation.IsUsed} OR NOT {NameQueries.IsOpen("a.id")}
               OR EXISTS (SELECT 1 FROM mail_address m WHERE m.account_id = a.id AND m.node <> {ImportedRow.Origin})
               OR {Folding.Ever("a.id", AccountProperty.Merged)}
               OR {Folding.Ever("a.id", DecisionProperty.Token, $"d.node <> {ImportedRow.Origin}")}
@@ -51,7 +50,7 @@ public abstract class ImportedSignIn(ChangeFeed feed) : IImportRule
     protected abstract string? Fault(ImportedRow row);
 }
 
-public sealed class ImportedPasswords(ChangeFeed feed) : ImportedSignIn(feed)
+public sealed class ImportedPasswords : ImportedSignIn
 {
     public override string Type => "password";
 
@@ -63,7 +62,7 @@ public sealed class ImportedPasswords(ChangeFeed feed) : ImportedSignIn(feed)
             : null;
 }
 
-public sealed class ImportedAddresses(ChangeFeed feed) : ImportedSignIn(feed)
+public sealed class ImportedAddresses : ImportedSignIn
 {
     public override string Type => "mail-address";
 

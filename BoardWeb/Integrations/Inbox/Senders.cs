@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.Node.Mail;
@@ -18,13 +17,7 @@ public sealed record Sender(AccountView Account, string Address, string State)
 }
 
 /// <summary>Finds the people behind the addresses of emails.</summary>
-public sealed class Senders(
-    BoardDatabase database,
-    ChangeFeed feed,
-    AccountReader accounts,
-    IChannelModerators moderators,
-    TimeProvider time
-)
+public sealed class Senders(BoardDatabase database, AccountReader accounts, IChannelModerators moderators, TimeProvider time)
 {
     /// <summary>A family can share an address. Accounts that can write come first.</summary>
     public async Task<List<Sender>> WithAddressAsync(string address, CancellationToken cancel)
@@ -43,7 +36,7 @@ public sealed class Senders(
     /// <summary>Null if the account has no address in use.</summary>
     public async Task<Sender?> OfAsync(AccountView account, CancellationToken cancel)
     {
-        var sql = $"SELECT m.id, m.address FROM mail_address m WHERE m.account_id = @id AND {MailAddresses.IsInUse(feed)}";
+        var sql = $"SELECT m.id, m.address FROM mail_address m WHERE m.account_id = @id AND {MailAddresses.IsInUse()}";
         var (row, address) = await database.ReadAsync(
             c => c.QueryFirstOrDefault<(byte[] Id, string Address)>(sql, new { id = Ids.Bytes(account.Id) }),
             cancel

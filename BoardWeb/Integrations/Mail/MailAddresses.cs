@@ -56,9 +56,9 @@ public sealed class MailAddresses(
 
     /// <summary>An SQL condition: the board can write to the address <c>m</c> without being asked. An imported one waits for the first
     /// sign-in, so that a trial import sends nothing.</summary>
-    public static string IsInUse(ChangeFeed feed) => IsInUse(feed, Latest);
+    public static string IsInUse() => IsInUse(Latest);
 
-    /// <summary>The address of an account if it <see cref="IsInUse(ChangeFeed)"/>; else null.</summary>
+    /// <summary>The address of an account if it <see cref="IsInUse()"/>; else null.</summary>
     public Task<string?> InUseAsync(Guid account, CancellationToken cancel) => InUseAsync(account, Latest, cancel);
 
     /// <summary>The address that was in use before this row replaced it; null if there was none.</summary>
@@ -173,15 +173,15 @@ public sealed class MailAddresses(
                 .Select(r => new Subscriber(Ids.Of(r.Account), r.Address, r.Frequency, Ids.Of(r.Row))),
         ];
 
-    private static string IsInUse(ChangeFeed feed, string isLatest) =>
+    private static string IsInUse(string isLatest) =>
         $"m.confirmed AND {isLatest} AND (m.node <> {ImportedRow.Origin} "
-        + $"OR EXISTS (SELECT 1 FROM account a WHERE a.id = m.account_id AND {Delegation.IsUsed(feed)}))";
+        + $"OR EXISTS (SELECT 1 FROM account a WHERE a.id = m.account_id AND {Delegation.IsUsed}))";
 
     private Task<string?> InUseAsync(Guid account, string isLatest, CancellationToken cancel) =>
         database.ReadAsync(
             c =>
                 c.QueryFirstOrDefault<string?>(
-                    $"SELECT m.address FROM mail_address m WHERE m.account_id = @account AND m.address <> '' AND {IsInUse(feed, isLatest)}",
+                    $"SELECT m.address FROM mail_address m WHERE m.account_id = @account AND m.address <> '' AND {IsInUse(isLatest)}",
                     new { account = Ids.Bytes(account) }
                 ),
             cancel

@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Integrations.Mail;
 using Dapper;
@@ -11,7 +10,6 @@ namespace Connect.BoardWeb.Integrations.Mailings;
 /// have not got this one. Applicants and banned, closed or merged accounts are no members.</summary>
 public sealed class MailingRecipients(
     BoardDatabase database,
-    ChangeFeed feed,
     AccountReader accounts,
     GroupDirectory groups,
     PausedAddresses paused,
@@ -38,7 +36,7 @@ public sealed class MailingRecipients(
     {
         var sql = $"""
             SELECT m.account_id, m.address, EXISTS (SELECT 1 FROM mail_pause p WHERE p.account_id = m.account_id) FROM mail_address m
-            WHERE m.account_id {comparison} @account AND {MailAddresses.IsInUse(feed)}
+            WHERE m.account_id {comparison} @account AND {MailAddresses.IsInUse()}
               AND {MailSubscriptions.IsOn("m.account_id", mailing.Subscription)}
               AND NOT EXISTS (SELECT 1 FROM mailing_sent x WHERE x.account_id = m.account_id AND x.mailing_id = @mailing)
             ORDER BY m.account_id LIMIT {ReadAtOnce}

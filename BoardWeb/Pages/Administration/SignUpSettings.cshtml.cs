@@ -1,12 +1,9 @@
 using Connect.BoardWeb.Api;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages.Operations;
 using Connect.Node.Settings;
-using Connect.Node.Tables;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;

@@ -1,8 +1,6 @@
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Settings;
@@ -118,7 +117,7 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
         return new(false, [.. showing], [.. ever], [.. seen]) { Unpublished = [.. unpublished] };
     }
 
-    private List<(Guid Id, Guid Place)> Uses(DbConnection connection, StoredFile file)
+    private static List<(Guid Id, Guid Place)> Uses(DbConnection connection, StoredFile file)
     {
         var uses = connection.Query<(byte[] Id, byte[] Place)>(
             $"""

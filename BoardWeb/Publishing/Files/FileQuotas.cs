@@ -2,9 +2,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Settings;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Publishing.Files.Stores;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing.Files;
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Files;
 using Connect.Node.Tables;

@@ -1,9 +1,7 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Publishing.Files;

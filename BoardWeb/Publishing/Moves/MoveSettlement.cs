@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
-using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.Node.Database;
 using Connect.Node.Tables;

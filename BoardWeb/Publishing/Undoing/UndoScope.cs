@@ -29,8 +29,6 @@ public sealed record UndoScope(
 
     private readonly HashSet<Guid> _authors = [.. Entries.Select(entry => entry.ById)];
 
-    public required ActReader Acts { get; init; }
-
     /// <summary>The rows in the names of others that came with a token which the person made.</summary>
     public required IReadOnlySet<Guid> Through { get; init; }
 
@@ -43,7 +41,7 @@ public sealed record UndoScope(
 
     /// <summary>An SQL condition: the rewind covers the row.</summary>
     /// <param name="row">The alias of a table with an <c>author_id</c>.</param>
-    public string Covers(string row) => $"{row}.id BETWEEN 0x{First:N} AND 0x{Last:N} AND {Acts.IsBy(row, Person)}";
+    public string Covers(string row) => $"{row}.id BETWEEN 0x{First:N} AND 0x{Last:N} AND {ActReader.IsBy(row, Person)}";
 
     public PastValue ValueOf(Guid row, Guid by, string value) =>
         new(row, by, value, (by == Person || Through.Contains(row)) && row >= First && row <= Last);

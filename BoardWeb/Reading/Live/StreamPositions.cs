@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Data.Writes;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Connect.BoardWeb.Reading.Live;

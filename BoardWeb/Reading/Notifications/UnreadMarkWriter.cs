@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 

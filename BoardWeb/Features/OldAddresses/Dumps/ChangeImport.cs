@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Text;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Integrations.Archive;
@@ -19,14 +18,7 @@ namespace Connect.BoardWeb.Features.OldAddresses.Dumps;
 internal sealed record ChangeRequest(Guid Forum, Guid By, bool MayWiden, bool OnlyChecks, IReadOnlyList<ForumChange> Changes);
 
 /// <summary>Turns the changes of a dump into later rows, and writes them in one transaction of the normal import.</summary>
-internal sealed class ChangeImport(
-    BoardDatabase database,
-    BoardImport import,
-    DecisionReader decisions,
-    ChangeFeed feed,
-    FactKinds kinds,
-    TimeProvider time
-)
+internal sealed class ChangeImport(BoardDatabase database, BoardImport import, DecisionReader decisions, FactKinds kinds, TimeProvider time)
 {
     /// <summary>How long a request waits for a row whose time must follow that of a node with a fast clock. 2 s.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
@@ -70,7 +62,7 @@ internal sealed class ChangeImport(
             (ForumChange.Set, { } item) => new FactChanges(context).Set(kinds.Named(item.TextIn("type")), item, change),
             (ForumChange.Open, _) => PlannedAudiences.Open(context, change.Row),
             (ForumChange.Unset, _) => new FactChanges(context).Unset(kinds.Named(change.Type), change.Row),
-            (ForumChange.Remove or ForumChange.Restore or ForumChange.Edit or ForumChange.Move, _) => new TargetChanges(context, feed).Plan(
+            (ForumChange.Remove or ForumChange.Restore or ForumChange.Edit or ForumChange.Move, _) => new TargetChanges(context).Plan(
                 change
             ),
             _ => throw new FormatException("'change' must be set or dump with an 'item', or unset, remove, restore, edit, move or open."),

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
@@ -14,7 +13,7 @@ namespace Connect.BoardWeb.Features.OldAddresses.Dumps;
 
 /// <summary>Decides on the changes of accounts, groups, channels, topics, posts and files. Each is written together with a new row of its
 /// address, so the next import knows exactly what is done.</summary>
-internal sealed class TargetChanges(ChangeContext context, ChangeFeed feed)
+internal sealed class TargetChanges(ChangeContext context)
 {
     public const string Gone = "It is no longer in the old forum.";
 
@@ -104,7 +103,7 @@ internal sealed class TargetChanges(ChangeContext context, ChangeFeed feed)
     private ChangePlan RemoveAccount(Guid id)
     {
         const string HasToken = "EXISTS (SELECT 1 FROM api_token t WHERE t.account_id = a.id)";
-        var sql = $"SELECT {Delegation.IsUsed(feed)} OR {HasToken} FROM account a WHERE a.id = @id";
+        var sql = $"SELECT {Delegation.IsUsed} OR {HasToken} FROM account a WHERE a.id = @id";
         var isUsed =
             context.Connection.ExecuteScalar<bool>(sql, new { id = Ids.Bytes(id) })
             || context.Decisions.History(context.Connection, [id]).Exists(d => !d.IsImported && !OfImports.Contains(d.Property));
