@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Jobs;
@@ -45,7 +46,7 @@ internal static class CoreServices
         services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>().AddSingleton<MoreReaders>();
         ActingGate.Add(services);
         services.AddProjection<RowDates>().AddHostedService<RowDating>();
-        services.AddSingleton<RightsKeeper>().AddHostedService(p => p.GetRequiredService<RightsKeeper>());
+        services.AddSingleton<SchemaFloor>().AddSingleton<RightsKeeper>().AddHostedService(p => p.GetRequiredService<RightsKeeper>());
         services
             .AddProjection<MergedAccounts>()
             .AddProjection<NameChanges>()

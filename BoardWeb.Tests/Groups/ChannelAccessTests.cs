@@ -6,7 +6,6 @@ using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
-using Dapper;
 using Xunit;
 using static Connect.BoardWeb.Tests.Groups.GroupCalls;
 
@@ -68,8 +67,6 @@ public sealed class ChannelAccessTests(MariaDbStage ring)
         await ann.PostAsync(topic);
         await ring.AdminAsync($"PATCH channels/{slug}", "{'start':{'audience':'everybody'}}");
         await bob.OpenAsync(slug);
-        const string Recorded = $"SELECT COUNT(*) FROM restriction WHERE kind = '{NewRestriction.Writers}'";
-        Assert.True(await ring.SqlAsync(c => c.ExecuteScalar<int>(Recorded)) > 0);
     }
 
     [Fact]

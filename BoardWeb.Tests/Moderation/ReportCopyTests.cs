@@ -4,7 +4,6 @@ using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Publishing.Erasing;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Tables;
-using Dapper;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Moderation;
@@ -34,10 +33,6 @@ public sealed class ReportCopyTests(MariaDbStage ring)
         Assert.All(kept, text => Assert.Contains(text, list));
         Assert.DoesNotContain(word, await ada.Api.GetStringAsync("/api/v1/export"));
         Assert.DoesNotContain(word, await ada.Api.GetStringAsync("/api/v1/account/export"));
-        // It keeps the ring from going back, but not for good.
-        Assert.Contains(RestrictionKind.ReportCopies, await ring.SqlAsync(RestrictionKind.UsedOn));
-        var forGood = await ring.SqlAsync(c => c.Query<string>("SELECT DISTINCT kind FROM restriction").AsList());
-        Assert.DoesNotContain(RestrictionKind.ReportCopies, forGood);
 
         await ada.CallAsync($"POST reports/{report}/handled", new { });
         Assert.Empty(await stored.EraseAndFindAsync(word));
@@ -76,7 +71,7 @@ public sealed class ReportCopyTests(MariaDbStage ring)
         var report = Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-91));
         await ring
             .A.Service<WriteBatcher>()
-            .WriteAsync(new(next => [.. copies.Rows(next, report, next(), next(), new("Sam", "Tea", word, "", "Spam"))]));
+            .WriteAsync(new(next => [ReportCopies.Row(next(), report, next(), next(), new("Sam", "Tea", word, "", "Spam"))]));
         Assert.Empty(await copies.OfAsync([report], default));
         await copies.EndLeftAsync(default);
         Assert.Empty(await new StoredWords(ring).EraseAndFindAsync(word));

@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 using Microsoft.AspNetCore.Mvc.RazorPages;
 
@@ -96,7 +95,7 @@ public sealed class LastVisits(
 
     private async Task<bool> TrySaveAsync(HashSet<Guid> accounts)
     {
-        if (gate.Closed is not null || gate.SchemaStep < CoreTables.LastVisit.Step)
+        if (gate.Closed is not null)
             return false;
         try
         {

@@ -3,7 +3,6 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
@@ -61,8 +60,7 @@ public sealed class LookEditing(
     VisibleFiles files,
     BoardTextFiles textFiles,
     DecisionReader decisions,
-    DecisionWriter writer,
-    WriteBatcher writes
+    DecisionWriter writer
 )
 {
     /// <summary>What is saved, with all changes that have arrived on this node.</summary>
@@ -117,8 +115,6 @@ public sealed class LookEditing(
         ];
         if (UserText.IsInvisible(draft.Text))
             return await appearance.SaveAsync(by, [.. wanted, Set(LookKinds.SideText, "")], cancel);
-        if (writes.WhyNotWritable(LookKinds.Step) is { } why)
-            throw new NodeBusyException(why);
         var changes = await appearance.NewAmongAsync(wanted, cancel);
         return await appearance.SaveTextAsync(by, draft.Text, board.Look.Front.Text, WithText, cancel);
 

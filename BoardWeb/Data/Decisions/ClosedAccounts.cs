@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -9,7 +8,7 @@ using Dapper;
 namespace Connect.BoardWeb.Data.Decisions;
 
 /// <summary>Finds the closed accounts, and those of their posts, files and titles that have no decision to erase them.</summary>
-public sealed class ClosedAccounts(BoardDatabase database, ChangeFeed feed)
+public sealed class ClosedAccounts(BoardDatabase database)
 {
     /// <summary>The number of rows that one query searches, because authors have no index.</summary>
     private const int SearchedAtOnce = 10_000;
@@ -19,7 +18,7 @@ public sealed class ClosedAccounts(BoardDatabase database, ChangeFeed feed)
 
     /// <summary>An SQL condition for the topic <c>x</c>. A discussion keeps its title, because it belongs to the others too. Notes and
     /// held posts make no discussion. A title or tag from the other side of a partition can be later than the erasure.</summary>
-    public string HasOwnTitle =>
+    public static string HasOwnTitle =>
         $"""
             EXISTS (SELECT 1 FROM post p WHERE p.topic_id = x.id)
             AND NOT EXISTS (SELECT 1 FROM post p WHERE p.topic_id = x.id AND p.author_id NOT IN @authors
@@ -29,7 +28,7 @@ public sealed class ClosedAccounts(BoardDatabase database, ChangeFeed feed)
                 AND {HasNoLater(
                 $"decision l WHERE l.subject_id = t.subject_id AND l.property = t.property AND l.value <> '{Erasure.NoTitle}'"
             )}
-                AND {(feed.Has(CoreTables.TopicTag) ? HasNoLater("topic_tag l WHERE l.topic_id = t.subject_id") : "TRUE")})
+                AND {HasNoLater("topic_tag l WHERE l.topic_id = t.subject_id")})
             """;
 
     /// <summary>The closed accounts, and whether each wants its posts erased.</summary>

@@ -8,7 +8,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.Closing;
 
 /// <summary>Erases the posts, titles and files that closed accounts have left, with the rows that an administrator's erasure has. So pages
-/// need not look up the author, and earlier releases erase the same rows. It writes nothing for what is erased already.</summary>
+/// need not look up the author, and the daemons erase the same rows. It writes nothing for what is erased already.</summary>
 public sealed class Remains(ClosedAccounts accounts, WriteBatcher writes, MergedAccounts merged, IEnumerable<IClosingStep> steps)
 {
     /// <summary>The number of erasures in one transaction.</summary>
@@ -32,7 +32,7 @@ public sealed class Remains(ClosedAccounts accounts, WriteBatcher writes, Merged
             Guid[] all = [.. some.Select(account => account.Key)];
             Guid[] erasing = [.. some.Where(account => account.Value).Select(account => account.Key)];
             await EraseAsync(CoreTables.Post, erasing, ClosedAccounts.IsLeft, OfPost, cancel);
-            await EraseAsync(CoreTables.Topic, erasing, accounts.HasOwnTitle, OfTitle, cancel);
+            await EraseAsync(CoreTables.Topic, erasing, ClosedAccounts.HasOwnTitle, OfTitle, cancel);
             await EraseAsync(CoreTables.File, erasing, ClosedAccounts.IsLeft, OfFile, cancel);
             await EraseAsync(CoreTables.File, all, $"{IsAvatar} AND {ClosedAccounts.IsLeft}", OfFile, cancel);
             foreach (var step in steps)

@@ -6,7 +6,6 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
-using Connect.Node.Decisions;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -20,7 +19,7 @@ public sealed class IdeaVotes(BoardDatabase database, ChangeFeed feed, IdeaDirec
     public static readonly Table Declaration = new()
     {
         Name = "idea_vote",
-        Step = IdeaKinds.Step,
+        Step = 22,
         Columns = [Column.Id("topic_id"), Column.Id("author_id"), Column.Flag("given")],
         Key = ["topic_id", "author_id"],
         Owner = "author_id",
@@ -115,7 +114,7 @@ public sealed class IdeaVotes(BoardDatabase database, ChangeFeed feed, IdeaDirec
             ORDER BY id LIMIT {ReadAtOnce}
             """;
         var all = new List<Vote>();
-        for (var hasMore = feed.Has(Declaration); hasMore; )
+        for (var hasMore = true; hasMore; )
         {
             var values = new { ids = ids.ConvertAll(Ids.Bytes), after = Ids.Bytes(all.LastOrDefault().Id) };
             var rows = await database.ReadAsync(

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
@@ -19,11 +18,6 @@ internal sealed class AnswerRounds(string part)
 
     private static readonly RowOrder Order = new(CoreTables.AnswerRound);
 
-    /// <summary>For a part that has earlier answers, while a member lacks the table.</summary>
-    public static Refusal NeedsUpgrade => new(StatusCodes.Status503ServiceUnavailable, T["AnewNeedsUpgrade"]);
-
-    public static bool CanBegin(WriteBatcher writes) => writes.AllHave(CoreTables.AnswerRound.Step);
-
     /// <summary>From when on answers count.</summary>
     /// <param name="rounds">Those of one post, oldest first.</param>
     public static DateTimeOffset StartOf(IEnumerable<AnswerRound> rounds) => rounds.LastOrDefault()?.From ?? DateTimeOffset.UnixEpoch;
@@ -41,17 +35,13 @@ internal sealed class AnswerRounds(string part)
     public IReadOnlyList<NewRow> Rows(Func<Guid> next, Guid post, Guid by, DateTimeOffset? from = null)
     {
         var id = next();
-        return
-        [
-            new NewRow(id, CoreTables.AnswerRound, [post, by, part, (from ?? Uuid7.TimeOf(id)).ToUnixTimeMilliseconds()]),
-            new NewRestriction(next(), RestrictionKind.Rounds),
-        ];
+        return [new NewRow(id, CoreTables.AnswerRound, [post, by, part, (from ?? Uuid7.TimeOf(id)).ToUnixTimeMilliseconds()])];
     }
 
     /// <summary>Oldest first.</summary>
-    public List<AnswerRound> Read(DbConnection connection, ChangeFeed feed, IReadOnlyCollection<Guid> posts)
+    public List<AnswerRound> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {
-        if (posts.Count == 0 || !feed.Has(CoreTables.AnswerRound))
+        if (posts.Count == 0)
             return [];
         var sql = $"""
             SELECT id, post_id, answers_from FROM answer_round
@@ -63,10 +53,8 @@ internal sealed class AnswerRounds(string part)
     }
 
     /// <summary>An SQL condition: the answer with this alias was given in the present round.</summary>
-    public string Includes(ChangeFeed feed, string answer)
+    public string Includes(string answer)
     {
-        if (!feed.Has(CoreTables.AnswerRound))
-            return "TRUE";
         var start = Order.OfLatest("o.answers_from", "o", $"o.post_id = {answer}.post_id AND o.part = '{part}'", "FORCE INDEX (by_post)");
         return $"CAST(CONV(HEX(LEFT({answer}.id, 6)), 16, 10) AS UNSIGNED) >= COALESCE(({start}), 0)";
     }

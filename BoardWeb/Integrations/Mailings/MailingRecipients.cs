@@ -1,9 +1,7 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Integrations.Mail;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Mailings;
@@ -12,7 +10,6 @@ namespace Connect.BoardWeb.Integrations.Mailings;
 /// have not got this one. Applicants and banned, closed or merged accounts are no members.</summary>
 public sealed class MailingRecipients(
     BoardDatabase database,
-    ChangeFeed feed,
     AccountReader accounts,
     GroupDirectory groups,
     PausedAddresses paused,
@@ -25,8 +22,6 @@ public sealed class MailingRecipients(
     public async Task<List<Guid>> AllAsync(Mailing mailing, CancellationToken cancel)
     {
         var all = new List<Guid>();
-        if (!feed.Has(CoreTables.MailingSent))
-            return all;
         for (var after = Guid.Empty; await ReadAsync(mailing, ">", after, cancel) is [.., var last] page; after = last.Account)
             all.AddRange((await CheckAsync(mailing, page, cancel)).Select(recipient => recipient.Account.Id));
         return all;
@@ -41,7 +36,7 @@ public sealed class MailingRecipients(
     {
         var sql = $"""
             SELECT m.account_id, m.address, EXISTS (SELECT 1 FROM mail_pause p WHERE p.account_id = m.account_id) FROM mail_address m
-            WHERE m.account_id {comparison} @account AND {MailAddresses.IsInUse(feed)}
+            WHERE m.account_id {comparison} @account AND {MailAddresses.IsInUse()}
               AND {MailSubscriptions.IsOn("m.account_id", mailing.Subscription)}
               AND NOT EXISTS (SELECT 1 FROM mailing_sent x WHERE x.account_id = m.account_id AND x.mailing_id = @mailing)
             ORDER BY m.account_id LIMIT {ReadAtOnce}

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
@@ -9,7 +8,6 @@ using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
-using Connect.Node.Tables;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
@@ -140,9 +138,6 @@ public sealed class FileSettingsModel(
 
     private async Task<IActionResult> SaveAsync(Change[] changes, CancellationToken cancel)
     {
-        // Earlier releases would ignore the limits.
-        if (changes.Length > 0 && writes.WhyNotWritable(CoreTables.Upload.Step) is { } why)
-            throw new NodeBusyException(why);
         var result = await decisions.DecideAsync(User, null, changes);
         await settings.ReadAsync(cancel);
         return Written(Address, result, changes.Length == 0 ? null : Confirmation.SettingsSaved);
