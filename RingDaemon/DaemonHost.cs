@@ -315,9 +315,8 @@ public static class DaemonHost
             .AddSingleton<IRangeReader>(p =>
             {
                 tables.Refused = p.GetRequiredService<CorruptionWatch>().Failed;
-                return new RangeReader(tables, settings) { Columns = p.GetRequiredService<RowColumns>() };
+                return new RangeReader(tables, settings);
             })
-            .AddSingleton(new RowColumns())
             .AddSingleton<TableDigests>()
             .AddSingleton<RowReader>();
         // Use a separate connection, so that it does not wait while tables are read.
@@ -352,7 +351,6 @@ public static class DaemonHost
             .AddSingleton(p => new TableRows(tables, settings)
             {
                 Version = p.GetRequiredService<RowsVersion>(),
-                Columns = p.GetRequiredService<RowColumns>(),
             })
             .AddSingleton<MissingRowCopy>()
             .AddSingleton<Repair>()

@@ -143,9 +143,6 @@ public sealed record NodeReport
     /// <summary>What is different in the board's tables on its server; null if it is not known.</summary>
     public TableDifferences? Tables { get; init; }
 
-    /// <summary>Its digests and copies leave out an operator's columns. Those of earlier releases do not.</summary>
-    public bool UsesDeclaredColumns { get; init; }
-
     /// <summary>Null from earlier releases, and in the short report without a position.</summary>
     public NodeBackup? Backup { get; init; }
 

@@ -1,9 +1,7 @@
 using System.Data.Common;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
-using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Connect.RingDaemon.Checks.Tables;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Replication.Tables;
 using Connect.RingDaemon.Tests.Replication;
@@ -62,7 +60,7 @@ public sealed class ExtraColumnTests(TestServers servers)
     [Theory, Trait("Run", "all")]
     [InlineData(Engine.MariaDB)]
     [InlineData(Engine.MySQL)]
-    public async Task Nodes_before_and_after_a_step_that_adds_a_column_agree_and_so_do_earlier_releases(Engine engine)
+    public async Task Nodes_before_and_after_a_step_that_adds_a_column_agree(Engine engine)
     {
         const string Step = "ALTER TABLE post ADD COLUMN lang CHAR(2) NOT NULL DEFAULT 'en'";
         using var server = await servers.StartAsync(engine);
@@ -86,11 +84,6 @@ public sealed class ExtraColumnTests(TestServers servers)
         Assert.NotEqual(digest, await newer.KeysAsync("post", key, Cancel));
         Assert.Equal(digest, await older.KeysAsync("post", key, Cancel));
 
-        older.Columns.CountAll = ["post"];
-        var ofEarlierReleases = await daemon.RunAsync(connection => DigestsOfEarlierReleases(connection, "post"), Soon, Cancel);
-        Assert.Equal(ofEarlierReleases, await older.KeysAsync("post", key, Cancel));
-        older.Columns.CountAll = [];
-
         // Values would go into the wrong columns.
         foreach (var change in (string[])["MODIFY lang CHAR(2) NULL AFTER node", "DROP lang, DROP in_reply_to"])
         {
@@ -107,32 +100,13 @@ public sealed class ExtraColumnTests(TestServers servers)
         Assert.Contains("(id, node, name)", Assert.Throws<RowShapeException>(() => ring.For(2)).Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Other_columns_count_only_while_a_member_with_an_earlier_release_has_them_too()
-    {
-        TableDifference OfTable(string table) => new(table, $"table {table}: column note is not part of the board", default, "");
-        TableDifference[] mine = [OfTable("post"), OfTable("topic")];
-        var earlier = new Dictionary<string, string>();
-        string[] After(NodeReport answer)
-        {
-            EarlierReleaseColumns.Note([answer], earlier);
-            return EarlierReleaseColumns.Shared(mine, earlier.Values);
-        }
-        var n2 = new NodeReport { Name = "n2", Tables = TableWatch.Summary([OfTable("account"), OfTable("post")]) };
-
-        Assert.Empty(After(n2 with { Tables = TableDifferences.None }));
-        Assert.Equal(["post"], After(n2));
-        Assert.Equal(["post"], After(n2 with { Tables = null }));
-        Assert.Empty(After(n2 with { UsesDeclaredColumns = true }));
-    }
-
     private static async Task CopyAsync(TableRows from, TableRows to, string table)
     {
         var keys = (await from.KeysAsync(table, 0, UInt128.MaxValue, Cancel)).Select(row => row.Key);
         await to.FetchAsync(table, keys, async (_, page) => await from.ReadAsync(table, page, Cancel), logged: false, Cancel);
     }
 
-    /// <summary>As the releases up to 0.1.1507 compute them, from all columns.</summary>
+    /// <summary>As all releases compute them for a table without an operator's columns.</summary>
     private static List<TableRows.KeyDigest> DigestsOfEarlierReleases(DbConnection connection, string table)
     {
         var values = connection

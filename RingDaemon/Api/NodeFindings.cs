@@ -41,7 +41,6 @@ public sealed class NodeFindings(
             MayBeReplaced = backups.MayBeReplaced,
             LacksRows = check.Lack is not null,
             Compared = check.Last,
-            UsesDeclaredColumns = true,
             Foreign = foreign.Current,
             Problems = problems,
             Warnings = [.. skipped.Current, .. checks.Warnings],

@@ -117,7 +117,6 @@ internal static class NodeCheckServices
                 settings.Clock
             ))
             .AddSingleton<INodeCheck, TableCheck>()
-            .AddSingleton<INodeCheck, EarlierReleaseColumns>()
             .AddSingleton(_ => new StoredNote<TableIds>(new StateFile<TableIds>(settings.Resolve(settings.StateFolder), TableIds.File)))
             .AddSingleton<SwapComparison>()
             .AddSingleton<WrittenRows>()

@@ -13,9 +13,6 @@ public sealed class RowColumns(IReadOnlyList<TableDefinition> declared)
     public RowColumns()
         : this(OfThisRelease) { }
 
-    /// <summary>The tables whose other columns count too, because a member with an earlier release has them and counts them.</summary>
-    public IReadOnlyCollection<string> CountAll { get; set; } = [];
-
     /// <returns>A shape without columns if the table is missing.</returns>
     public RowShape Read(DbConnection connection, string schema, string table) =>
         Read(connection, schema, [table]) is [var shape] ? shape : new(table, []);
@@ -35,13 +32,9 @@ public sealed class RowColumns(IReadOnlyList<TableDefinition> declared)
                 .Join(declared, found => found.Key, table => table.Name, (found, table) => ShapeOf(table, [.. found])),
         ];
 
-    private RowShape ShapeOf(TableDefinition table, (string Name, string Type)[] found)
+    private static RowShape ShapeOf(TableDefinition table, (string Name, string Type)[] found)
     {
-        var countsAll = CountAll.Contains(table.Name);
-        var columns = found
-            .Select(column => RowColumn.Of(table, column.Name, column.Type))
-            .Where(column => countsAll || column.IsDeclared)
-            .ToArray();
+        var columns = found.Select(column => RowColumn.Of(table, column.Name, column.Type)).Where(column => column.IsDeclared).ToArray();
         var expected = table.Columns.Take(Math.Max(columns.Length, table.FirstColumns)).Select(column => column.Name);
         return new(table.Name, columns) { BeginsAsDeclared = found.Take(columns.Length).Select(c => c.Name).SequenceEqual(expected) };
     }

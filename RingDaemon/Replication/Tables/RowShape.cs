@@ -17,7 +17,7 @@ public sealed record RowShape(string Table, IReadOnlyList<RowColumn> Columns)
         new(table.Name, [.. table.Columns.Select(column => RowColumn.Of(table, column.Name, column.Type))]) { BeginsAsDeclared = true };
 
     /// <summary>The columns for the first values of a row. Another node can lack the columns of later steps. It can also send further
-    /// values: those of steps that are unknown here, and in earlier releases those of an operator's columns.</summary>
+    /// values: those of steps that are unknown here.</summary>
     /// <exception cref="RowShapeException">It is not known which value belongs to which column.</exception>
     public IReadOnlyList<RowColumn> For(int values) =>
         (values > Columns.Count ? BeginsAsDeclared : Columns.Skip(values).All(column => column.LaterDefault is not null))
