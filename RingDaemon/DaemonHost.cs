@@ -208,7 +208,6 @@ public static class DaemonHost
                 p.GetRequiredService<LoadBalancerStarter>(),
                 p.GetRequiredService<HttpClient>(),
                 settings.Name,
-                () => p.GetRequiredService<ClockCheck>().IsWrong,
                 p.GetRequiredService<ILogger<LoadBalancerUpdater>>()
             )
             {

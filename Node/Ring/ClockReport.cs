@@ -5,9 +5,9 @@ namespace Connect.Node.Ring;
 /// <param name="Now">The time that it uses, UTC.</param>
 public sealed record ClockReport(string Name, DateTimeOffset Now)
 {
-    /// <summary>What its machine's clock shows; null from a release that always uses that.</summary>
-    public DateTimeOffset? Machine { get; init; }
+    /// <summary>What its machine's clock shows. An answer without it is refused, because a default would count as a vote.</summary>
+    public required DateTimeOffset Machine { get; init; }
 
-    /// <summary>How long ago its daemon started, or last moved its time; null from such a release.</summary>
-    public double? SteadySeconds { get; init; }
+    /// <summary>How long ago its daemon started, or last moved its time.</summary>
+    public required double SteadySeconds { get; init; }
 }

@@ -29,7 +29,7 @@ public sealed class ClockCheckTests : IDisposable
     public ClockCheckTests()
     {
         (_own, _theirs) = (new(_right), new(_right));
-        _daemons = new(_theirs);
+        _daemons = new(_theirs, _right);
         _http = new(_daemons);
     }
 
@@ -54,7 +54,7 @@ public sealed class ClockCheckTests : IDisposable
             problem.Reason
         );
         Assert.Equal(("n3", "on n3: timedatectl set-ntp true"), (problem.Node, problem.Fix));
-        Assert.Equal((_right.GetUtcNow(), false), (_clock.GetUtcNow(), _check.IsWrong));
+        Assert.Equal(_right.GetUtcNow(), _clock.GetUtcNow());
         _own.Offset = TimeSpan.Zero;
         Assert.Equal(CheckResult.Passed, _check.Findings);
     }
@@ -83,23 +83,32 @@ public sealed class ClockCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task A_rejected_message_soon_shows_a_difference_to_a_single_member_of_an_earlier_release()
+    public async Task A_rejected_message_soon_leads_to_a_comparison()
     {
         await StartAsync("n1");
         await AfterAsync(seconds: 60);
         _theirs.Offset = TimeSpan.FromMinutes(5);
-        Assert.Empty((await AfterAsync(seconds: 1)).Problems);
-        _stale++;
-        Assert.StartsWith("it is 300 s behind n1", Assert.Single((await AfterAsync(seconds: 1)).Problems).Reason, StringComparison.Ordinal);
-        Assert.True(_check.IsWrong);
+        await AfterAsync(seconds: 1);
         Assert.False(Opens(_theirs));
+        _stale++;
+        await AfterAsync(seconds: 1);
+        Assert.True(Opens(_theirs));
+    }
+
+    [Fact]
+    public async Task Answers_without_the_clock_of_their_machine_do_not_move_the_time()
+    {
+        _daemons.IsIncomplete = true;
+        await StartAsync("n1", "n2");
+        await AfterAsync(seconds: 1);
+        Assert.Equal(CheckResult.Passed, await AfterAsync(seconds: 60));
+        Assert.Equal(_right.GetUtcNow(), _clock.GetUtcNow());
     }
 
     [Fact]
     public async Task Gossip_is_accepted_with_the_time_that_most_members_are_about_to_take_and_with_no_other()
     {
         await StartAsync("n1", "n2");
-        _daemons.Keeps = _right;
         _theirs.Offset = Month;
         Assert.False(Opens(_theirs));
         await AfterAsync(seconds: 1);
@@ -135,17 +144,19 @@ public sealed class ClockCheckTests : IDisposable
     }
 
     /// <summary>The daemons of the other members.</summary>
-    private sealed class Daemons(TimeProvider machine) : HttpMessageHandler
+    private sealed class Daemons(TimeProvider machine, TimeProvider used) : HttpMessageHandler
     {
-        /// <summary>The time that they use; null for an earlier release.</summary>
-        public TimeProvider? Keeps { get; set; }
+        public bool IsIncomplete { get; set; }
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            var report = new ClockReport($"n{request.RequestUri!.Host[^1]}", machine.GetUtcNow());
-            if (Keeps is not null)
-                report = report with { Now = Keeps.GetUtcNow(), Machine = report.Now, SteadySeconds = 600 };
-            return Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK) { Content = JsonContent.Create(report) });
+            var report = new ClockReport($"n{request.RequestUri!.Host[^1]}", used.GetUtcNow())
+            {
+                Machine = machine.GetUtcNow(),
+                SteadySeconds = 600,
+            };
+            var content = IsIncomplete ? JsonContent.Create(new { report.Name, report.Now }) : JsonContent.Create(report);
+            return Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK) { Content = content });
         }
     }
 }

@@ -309,7 +309,7 @@ public abstract class HaproxyProbeTests : IAsyncDisposable
             TimeProvider.System,
             NullLogger<LoadBalancerStarter>.Instance
         );
-        _updater = new(_runtime, noStarter, _http, "n1", () => false, NullLogger<LoadBalancerUpdater>.Instance)
+        _updater = new(_runtime, noStarter, _http, "n1", NullLogger<LoadBalancerUpdater>.Instance)
         {
             Probe = new(_runtime, NullLogger.Instance),
         };

@@ -596,7 +596,7 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
             TimeProvider.System,
             NullLogger<LoadBalancerStarter>.Instance
         );
-        var updater = new LoadBalancerUpdater(_runtime, starter, _browser, "n2", () => false, NullLogger<LoadBalancerUpdater>.Instance)
+        var updater = new LoadBalancerUpdater(_runtime, starter, _browser, "n2", NullLogger<LoadBalancerUpdater>.Instance)
         {
             Zone = zone,
         };

@@ -18,35 +18,21 @@ public sealed class LoadBalancerUpdaterTests : IDisposable
     public void Dispose() => _board.Dispose();
 
     [Fact]
-    public async Task A_node_that_sees_wrong_changes_no_other_node_and_gets_traffic_only_if_no_other_node_does()
+    public async Task A_node_removes_the_unreachable_members()
     {
-        using var keeper = await StartAsync(() => true);
-        await keeper.TakeOutAsync("n1", TestContext.Current.CancellationToken);
-        await UntilAsync(() => _balancer.Reads >= 3);
-        Assert.Equal((TrafficState.Ready, TrafficState.Ready), (_balancer["n1"], _balancer["n2"]));
-        Assert.NotEqual(TrafficState.Ready, _balancer["n3"]);
-        await _balancer.SetStateAsync("n1", TrafficState.Maintenance);
-        await _balancer.SetStateAsync("n2", TrafficState.Maintenance);
-        await UntilAsync(() => _balancer["n3"] == TrafficState.Ready);
-    }
-
-    [Fact]
-    public async Task A_node_that_sees_right_removes_the_unreachable_members()
-    {
-        using var keeper = await StartAsync(() => false);
+        using var keeper = await StartAsync();
         await UntilAsync(() =>
             (_balancer["n1"], _balancer["n2"], _balancer["n3"]) == (TrafficState.Maintenance, TrafficState.Maintenance, TrafficState.Ready)
         );
     }
 
-    private async Task<LoadBalancerUpdater> StartAsync(Func<bool> seesWrong)
+    private async Task<LoadBalancerUpdater> StartAsync()
     {
         var keeper = new LoadBalancerUpdater(
             _balancer,
             new(new(), new NoMembership(), new FakeAudit(), TimeProvider.System, NullLogger<LoadBalancerStarter>.Instance),
             new HttpClient(new SocketsHttpHandler().WrapSocketErrors()),
             "n3",
-            seesWrong,
             NullLogger<LoadBalancerUpdater>.Instance
         );
         Member[] members = [MemberOf("n1", Liveness.Unreachable), MemberOf("n2", Liveness.Unreachable), MemberOf("n3", Liveness.Alive)];
@@ -77,8 +63,6 @@ public sealed class LoadBalancerUpdaterTests : IDisposable
             ["n3"] = TrafficState.Maintenance,
         };
 
-        public int Reads { get; private set; }
-
         public TrafficState this[string node] => _states[node];
 
         public Task RegisterAsync(string node, string host, int port, CancellationToken cancel = default) => Task.CompletedTask;
@@ -93,10 +77,7 @@ public sealed class LoadBalancerUpdaterTests : IDisposable
 
         public Task CutAsync(TimeSpan limit, CancellationToken cancel = default) => Task.CompletedTask;
 
-        public Task<IReadOnlyList<Backend>> StatesAsync(CancellationToken cancel = default)
-        {
-            Reads++;
-            return Task.FromResult<IReadOnlyList<Backend>>([.. _states.Select(s => new Backend(s.Key, "127.0.0.1", 1, s.Value, Up: true))]);
-        }
+        public Task<IReadOnlyList<Backend>> StatesAsync(CancellationToken cancel = default) =>
+            Task.FromResult<IReadOnlyList<Backend>>([.. _states.Select(s => new Backend(s.Key, "127.0.0.1", 1, s.Value, Up: true))]);
     }
 }

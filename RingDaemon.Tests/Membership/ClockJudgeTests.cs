@@ -8,7 +8,7 @@ public sealed class ClockJudgeTests
 {
     /// <summary>Each story begins with nodes that have run for a minute with right clocks. Its steps are: <c>n2=3600</c> sets a machine's
     /// clock to this error in seconds; <c>+5</c> lets seconds pass; <c>n2!</c> restarts a daemon; <c>n2-</c> and <c>n2+</c> cut a node
-    /// off and connect it; <c>n2~60</c> suspends it, so that its monotonic clock stands still; <c>n2*</c> gives it an earlier release.
+    /// off and connect it; <c>n2~60</c> suspends it, so that its monotonic clock stands still.
     /// The result is the error of the time that each node uses.</summary>
     [Theory]
     // One clock is wrong.
@@ -47,11 +47,6 @@ public sealed class ClockJudgeTests
     [InlineData("n1~3600 +11", "0")]
     // A paused machine whose clock stood still too.
     [InlineData("n2~3600 n2=-3600 +1", "0 0 0")]
-    // Members of an earlier release.
-    [InlineData("n1* n3* n2=3600 +60", "0 0 0")]
-    [InlineData("n1* n2=3600 n2!", "0 0")]
-    [InlineData("n1* n1=3600 +60", "3600 0")]
-    [InlineData("n1* n1=3600 n2=3600 +1", "3600 3600")]
     // Small differences are left alone.
     [InlineData("n2=1 n2! +60", "0 1 0")]
     public void A_ring_uses_the_time_of_most_machines_once_it_has_lasted(string story, string errors)
@@ -95,21 +90,15 @@ public sealed class ClockJudgeTests
         private ClockJudge _judge = new(name);
         private TimeSpan _clock;
         private bool _isCutOff;
-        private bool _isEarlier;
 
         public string Name => name;
 
         public TimeSpan Running { get; set; }
 
-        public TimeSpan Used
-        {
-            get => _isEarlier ? _clock : field;
-            private set;
-        }
+        public TimeSpan Used { get; private set; }
 
         public void Do(char what, int seconds)
         {
-            _isEarlier |= what == '*';
             if (what is '-' or '+')
                 _isCutOff = what == '-';
             else if (what == '=')
@@ -129,7 +118,6 @@ public sealed class ClockJudgeTests
             Used += _judge.Judge(Running, _clock - Used, [.. members], hasMembers: ring.Count > 1);
         }
 
-        private ClockReading ReadingFrom(TimeSpan time) =>
-            new(name, Used - time, _clock - time, _isEarlier ? null : _judge.SteadyFor(Running));
+        private ClockReading ReadingFrom(TimeSpan time) => new(name, Used - time, _clock - time, _judge.SteadyFor(Running));
     }
 }

@@ -45,14 +45,8 @@ public sealed class ClockCheck(
     /// <summary>The members that use this node's time.</summary>
     private volatile string[] _agreeing = [];
 
-    /// <summary>Between this node's time and members of earlier releases, which cannot take it.</summary>
-    private volatile ClockDifference _difference = ClockDifference.None;
-
     /// <summary>Looking for a step or for rejected messages costs nothing.</summary>
     public TimeSpan Every => TimeSpan.FromMilliseconds(500);
-
-    /// <summary>This node may be the reason why it does not see other members.</summary>
-    public bool IsWrong => _difference.IsTooLarge;
 
     /// <summary>The answer to other members.</summary>
     public ClockReport Report =>
@@ -63,13 +57,11 @@ public sealed class ClockCheck(
     {
         get
         {
-            if (_difference is { Of.Count: > 0 } apart)
-                return Finding(apart, $"Nodes reject each other's messages if their clocks differ by {Size(SealedPackets.Window)}");
             var error = new ClockDifference(clock.Error, _agreeing);
             if (Math.Round(error.Ahead.Duration().TotalSeconds) >= ClockDifference.Noticeable.TotalSeconds)
             {
                 var until = _judge.IsWaiting ? $"the new one has lasted {Size(ClockJudge.Settle)}" : "the clock is corrected";
-                return Finding(error, $"The node goes on with that time until {until}");
+                return Finding(error, until);
             }
             if (_judge.LastMove is not { IsFirst: true, By: var by } || by.Duration() < SealedPackets.Window)
                 return CheckResult.Passed;
@@ -98,7 +90,7 @@ public sealed class ClockCheck(
     public async Task<CheckResult> RunAsync(CancellationToken cancel)
     {
         var stale = staleMessages();
-        var isCalm = stale == _stale && clock.Error == TimeSpan.Zero && !_judge.IsWaiting && _difference == ClockDifference.None;
+        var isCalm = stale == _stale && clock.Error == TimeSpan.Zero && !_judge.IsWaiting;
         if (_comparedAt is not { } at || Now - at >= (isCalm ? CompareAgain : CompareSoon))
         {
             (_comparedAt, _stale) = (Now, stale);
@@ -118,11 +110,9 @@ public sealed class ClockCheck(
         var answers = await Task.WhenAll(urls.Select(url => ReadAsync(url, cancel)));
         ClockReading[] others = [.. answers.OfType<ClockReading>().Where(c => c.Name != settings.Name).DistinctBy(c => c.Name)];
         var by = _judge.Judge(Now, clock.Error, others, hasMembers: urls.Length > 0);
-        // Members adopt a new time at different moments, so gossip accepts the times of all of them. Earlier releases are left out:
-        // they would refuse this node's packets, and spread that it is dead.
-        clock.Expect([TimeSpan.Zero, .. others.Where(c => c.Steady is not null).SelectMany(c => new[] { c.Used, c.Machine })]);
+        // Members adopt a new time at different moments, so gossip accepts the times of all of them.
+        clock.Expect([TimeSpan.Zero, .. others.SelectMany(c => new[] { c.Used, c.Machine })]);
         clock.Move(by);
-        _difference = ClockDifference.Between(others.ToDictionary(c => c.Name, c => c.Steady is null ? c.Used - by : TimeSpan.Zero));
         var agreeing = others.Where(c => (c.Used - by).Duration() < ClockDifference.Noticeable).Select(c => c.Name);
         _agreeing = [.. agreeing.Order(StringComparer.Ordinal)];
         if (by.Duration() >= ClockDifference.Noticeable)
@@ -156,15 +146,14 @@ public sealed class ClockCheck(
         if (answer is null || took > AnswerTimeout)
             return null;
         var then = asked + (took / 2);
-        var steady = answer.SteadySeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
-        return new(answer.Name, answer.Now - then, (answer.Machine ?? answer.Now) - then, steady);
+        return new(answer.Name, answer.Now - then, answer.Machine - then, TimeSpan.FromSeconds(answer.SteadySeconds));
     }
 
-    private CheckResult Finding(ClockDifference difference, string effect)
+    private CheckResult Finding(ClockDifference difference, string until)
     {
         var side = difference.Ahead > TimeSpan.Zero ? "ahead of" : "behind";
         var of = difference.Of.Count > 0 ? string.Join(" and ", difference.Of) : "its earlier time";
-        var reason = $"it is {Size(difference.Ahead)} {side} {of}. {effect}";
+        var reason = $"it is {Size(difference.Ahead)} {side} {of}. The node goes on with that time until {until}";
         var fix =
             settings.ClockOffsetSeconds == 0
                 ? RingCommands.On(Installation.IsForeground ? $"the host of {settings.Name}" : settings.Name, "timedatectl set-ntp true")

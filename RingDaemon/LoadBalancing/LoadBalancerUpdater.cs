@@ -8,14 +8,11 @@ namespace Connect.RingDaemon.LoadBalancing;
 /// <summary>Sets this node's states in the load balancer: at once after a change, and every second if the load balancer has other states,
 /// for example after a restart.</summary>
 /// <param name="me">The name of this node.</param>
-/// <param name="seesWrong">Whether this node may be the reason why it does not see other members, as with a wrong clock. Then it sets only
-/// its own state, and gets traffic only while no other node does.</param>
 public sealed partial class LoadBalancerUpdater(
     ILoadBalancer balancer,
     LoadBalancerStarter starter,
     HttpClient http,
     string me,
-    Func<bool> seesWrong,
     ILogger<LoadBalancerUpdater> log
 ) : BackgroundService, ITrafficControl
 {
@@ -81,8 +78,6 @@ public sealed partial class LoadBalancerUpdater(
 
     public async Task TakeOutAsync(string member, CancellationToken cancel)
     {
-        if (seesWrong())
-            return;
         try
         {
             if ((await balancer.StatesAsync(cancel)).All(s => s.Node != member || s.State == TrafficState.Maintenance))
@@ -118,12 +113,6 @@ public sealed partial class LoadBalancerUpdater(
             var there = (await balancer.StatesAsync(cancel)).ToDictionary(s => s.Node, StringComparer.Ordinal);
             _answered = Stopwatch.GetTimestamp();
             starter.Answers();
-            if (seesWrong())
-                wanted = wanted with
-                {
-                    Servers = [.. wanted.Servers.Where(s => s.Name == me)],
-                    Unseen = [.. there.Keys.Where(n => n != me)],
-                };
             // First, because each question to a frozen board takes half a second.
             if (there.Values.Any(s => !s.TakesTraffic))
                 await CutAsync();

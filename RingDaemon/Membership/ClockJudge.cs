@@ -3,8 +3,8 @@ namespace Connect.RingDaemon.Membership;
 /// <summary>The clocks of a member, as how far they are ahead of the time that this node uses.</summary>
 /// <param name="Used">The time that the member uses.</param>
 /// <param name="Machine">The clock of its machine.</param>
-/// <param name="Steady">How long it has used that time; null for a release that always uses its machine's clock.</param>
-public sealed record ClockReading(string Name, TimeSpan Used, TimeSpan Machine, TimeSpan? Steady);
+/// <param name="Steady">How long it has used that time.</param>
+public sealed record ClockReading(string Name, TimeSpan Used, TimeSpan Machine, TimeSpan Steady);
 
 /// <summary>A change of the node's time.</summary>
 /// <param name="By">Negative if it went back.</param>
@@ -84,12 +84,12 @@ public sealed class ClockJudge(string me)
     }
 
     /// <summary>All nodes must choose the same one, although they ask at different moments. So the name decides between similar
-    /// ages. A member of an earlier release counts as older only than a node that has just started.</summary>
+    /// ages.</summary>
     private static TimeSpan UsedByMost(ClockReading[] all)
     {
         var most = all.GroupBy(one => all.Count(other => IsNear(one.Used, other.Used, Tolerance))).MaxBy(group => group.Key)!;
-        var oldest = most.Max(c => c.Steady ?? Settle);
-        return most.Where(c => IsNear(c.Steady ?? Settle, oldest, Tolerance)).MinBy(c => c.Name, StringComparer.Ordinal)!.Used;
+        var oldest = most.Max(c => c.Steady);
+        return most.Where(c => IsNear(c.Steady, oldest, Tolerance)).MinBy(c => c.Name, StringComparer.Ordinal)!.Used;
     }
 
     private static bool IsNear(TimeSpan one, TimeSpan other, TimeSpan within) => (one - other).Duration() < within;

@@ -48,7 +48,7 @@ internal sealed class ElbNode : IDisposable
             NullLogger<ElasticLoadBalancer>.Instance
         );
         var starter = new LoadBalancerStarter(new(), _membership, new FakeAudit(), time, NullLogger<LoadBalancerStarter>.Instance);
-        _updater = new(Balancer, starter, _http, name, () => false, NullLogger<LoadBalancerUpdater>.Instance);
+        _updater = new(Balancer, starter, _http, name, NullLogger<LoadBalancerUpdater>.Instance);
     }
 
     public ElasticLoadBalancer Balancer { get; }
