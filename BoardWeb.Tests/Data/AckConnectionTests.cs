@@ -33,9 +33,9 @@ public sealed class AckConnectionTests : IAsyncLifetime
     [Theory]
     [InlineData(false, 1, 0)]
     [InlineData(true, 0, 3)]
-    public async Task Questions_share_a_connection_unless_the_daemon_is_of_an_earlier_release(bool isEarlier, int connections, int requests)
+    public async Task Questions_share_a_connection_unless_the_daemon_refuses_it(bool refuses, int connections, int requests)
     {
-        (_daemon.KeepsNoConnections, _daemon.LacksOtherZone) = (isEarlier, true);
+        (_daemon.KeepsNoConnections, _daemon.LacksOtherZone) = (refuses, true);
         for (var copies = 0; copies < 3; copies++)
         {
             var expected = (Satisfied: copies == 2, Copies: copies);

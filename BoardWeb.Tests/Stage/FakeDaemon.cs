@@ -51,7 +51,7 @@ public sealed partial class FakeDaemon : IAsyncDisposable
     /// <summary>The response to a question about copies.</summary>
     public Func<Task<(bool Satisfied, int Copies)>> Ack { get; set; } = () => Task.FromResult((true, 1));
 
-    /// <summary>It confirms copies only in answers to requests, as earlier releases do.</summary>
+    /// <summary>It confirms copies only in answers to requests.</summary>
     public bool KeepsNoConnections { get; set; }
 
     /// <summary>For each connection that was opened for questions about copies, a way to cut it.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.WebSockets;
 using Connect.Node.Ring;
 using Connect.Node.Security;
@@ -15,9 +14,6 @@ internal sealed class AckSockets(HttpClient http, IClusterKeys keys) : IDisposab
     /// <summary>More batches wait at the same time only while copies are late.</summary>
     private const int MaxIdle = 8;
 
-    /// <summary>The pause after a connection was refused, as daemons of earlier releases always do.</summary>
-    private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromSeconds(10);
-
     private readonly Uri _address = new UriBuilder(new Uri(http.BaseAddress!, Path))
     {
         Scheme = http.BaseAddress!.Scheme == Uri.UriSchemeHttps ? Uri.UriSchemeWss : Uri.UriSchemeWs,
@@ -25,7 +21,6 @@ internal sealed class AckSockets(HttpClient http, IClusterKeys keys) : IDisposab
 
     private readonly Stack<JsonSocket> _idle = [];
     private readonly Lock _gate = new();
-    private long? _refusedAt;
 
     /// <returns>Null if the call must be sent as a request. Asking twice does no harm.</returns>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
@@ -75,12 +70,8 @@ internal sealed class AckSockets(HttpClient http, IClusterKeys keys) : IDisposab
 
     private async Task<JsonSocket?> OpenAsync(CancellationToken cancel)
     {
-        lock (_gate)
-            if (_refusedAt is { } refused && Stopwatch.GetElapsedTime(refused) < OpenAgainAfter)
-                return null;
         var socket = new ClientWebSocket();
         socket.Options.KeepAliveInterval = TimeSpan.Zero;
-        socket.Options.CollectHttpResponseDetails = true;
         socket.Options.SetRequestHeader("Authorization", $"Bearer {keys.Current.ApiToken}");
         try
         {
@@ -89,11 +80,8 @@ internal sealed class AckSockets(HttpClient http, IClusterKeys keys) : IDisposab
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException)
         {
-            var isRefused = socket.HttpStatusCode != 0; // otherwise the daemon is not listening yet
             socket.Dispose();
             cancel.ThrowIfCancellationRequested();
-            lock (_gate)
-                _refusedAt = isRefused ? Stopwatch.GetTimestamp() : null;
             return null;
         }
     }

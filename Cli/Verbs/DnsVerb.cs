@@ -193,9 +193,9 @@ internal static class DnsVerb
                 : await daemon.PostAsync($"/v1/dns{path}", DaemonJson.Write(change), cancel, Deadline);
             return answer.Read<DnsReport>();
         }
-        catch (DaemonRefusedException e) when (e.Status is 404 or 409)
+        catch (DaemonRefusedException e) when (e.Status == 409)
         {
-            throw new SettingsException(e.Status == 404 ? "This node runs a release without DNS. Upgrade all nodes first." : e.Detail, e);
+            throw new SettingsException(e.Detail, e);
         }
     }
 

@@ -210,7 +210,7 @@ internal static class SettingsVerb
         foreach (var node in report.Nodes)
         {
             if (!node.HasThem && !dryRun)
-                output.WriteLine($"{node.Node} does not answer, or runs an older release. It gets the settings as soon as it can.");
+                output.WriteLine($"{node.Node} does not answer. It gets the settings as soon as it can.");
             if (node.Overrides.Count > 0)
                 output.WriteLine($"{node.Node} uses its own {string.Join(", ", node.Overrides)}, from its node.json or its environment.");
             foreach (var fault in node.Faults)

@@ -87,17 +87,7 @@ internal static class TokenVerb
     private static async Task<JsonNode> WithKeyAsync(string keyFile, string url, OperatorProof wanted, CancellationToken cancel)
     {
         var proof = (wanted with { At = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() }).SignedWith(ClusterKeys.Load(keyFile));
-        try
-        {
-            var body = JsonSerializer.SerializeToNode(proof, JsonSerializerOptions.Web)!;
-            return await new DaemonClient(url, token: null) { IsBoard = true }.PostAsync(OperatorProof.Route, body, cancel);
-        }
-        catch (DaemonRefusedException e) when (e.Status is 404 or 405)
-        {
-            throw new UsageException(
-                $"{url} runs an earlier release, which needs an administrator's token. "
-                    + "Name its file with --token-file FILE, or an upgraded node with --board URL."
-            );
-        }
+        var body = JsonSerializer.SerializeToNode(proof, JsonSerializerOptions.Web)!;
+        return await new DaemonClient(url, token: null) { IsBoard = true }.PostAsync(OperatorProof.Route, body, cancel);
     }
 }

@@ -62,7 +62,7 @@ public sealed record SettingsReport(
 }
 
 /// <summary>What a member does with the settings of the ring.</summary>
-/// <param name="HasThem">False if it has others, does not answer, or runs a release without them.</param>
+/// <param name="HasThem">False if it has others, or does not answer.</param>
 /// <param name="Overrides">The names of its own settings that win over the ring's.</param>
 /// <param name="Faults">The parts that it cannot use, each with the reason.</param>
 public sealed record SettingsOfNode(string Node, bool HasThem, IReadOnlyList<string> Overrides, IReadOnlyList<string> Faults);

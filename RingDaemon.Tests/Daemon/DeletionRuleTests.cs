@@ -24,7 +24,7 @@ public sealed class DeletionRuleTests
         ["the node that watched is behind"] = (Snapshot, [Member(unwatched: 60), Member(executed: 59)], RowFate.Unknown),
         ["a node cannot read its log"] = (Snapshot, [Member() with { IsCurrent = false }], RowFate.Unknown),
         ["only another snapshot answers"] = (Snapshot, [Snapshot], RowFate.Unknown),
-        ["the others have an earlier release"] = (Snapshot, [], RowFate.Unknown),
+        ["the others do not answer"] = (Snapshot, [], RowFate.Unknown),
         ["a node lost a row outside the log"] = (Member(unwatched: 90), [Member(unwatched: 100)], RowFate.Kept),
         ["nodes that were put back serve"] = (Member(executed: 20), [Member(saw: [Gone(50)]) with { Serves = false }], RowFate.Deleted),
         ["a filter skipped the deletion"] = (Member(), [Member(saw: [Gone(50)])], RowFate.Deleted),

@@ -202,7 +202,7 @@ internal static class ConvergenceEndpoints
 
     internal sealed record LossRequest(bool Accepted, bool FoundNone = false, bool LacksLogs = false);
 
-    /// <param name="Lacking">The name of the member that asks because it lacks the rows. Earlier releases do not send it.</param>
+    /// <param name="Lacking">The name of the member that asks because it lacks the rows; null if it has them too.</param>
     internal sealed record RowsRequest(string Table, string[]? Keys, string? Lacking = null);
 
     internal sealed record HoldRequest(string Table, Row[]? Rows);

@@ -194,9 +194,7 @@ public sealed class Repair(
         CancellationToken cancel
     )
     {
-        // Earlier releases do not review the rows that they send.
-        var wanted = donor.Facts.SchemaStep > EarlierReleases.LastStep ? keys : await deletions.NotDeletedAsync(table, keys, cancel);
-        var rows = wanted.Length == 0 ? [] : await gate.FetchAsync(donor, table, wanted, settings.Name, cancel);
+        var rows = await gate.FetchAsync(donor, table, keys, settings.Name, cancel);
         if (rows is [])
             deleted?.UnionWith(keys.Select(key => (table, key)));
         return rows;

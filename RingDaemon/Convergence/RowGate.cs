@@ -9,7 +9,7 @@ namespace Connect.RingDaemon.Convergence;
 /// <summary>
 /// Seeding, resync and repair move rows between servers outside the binary log, and only through here. Both servers must belong to the
 /// ring that this daemon remembers, and have the same table definitions. The ids are read from the databases for each page of rows, so
-/// this also holds for a member with an older release, and for a server that gets other data during a copy.
+/// this also holds for a server that gets other data during a copy.
 /// </summary>
 /// <param name="ownTables">What is different in this node's tables; null if that is not known.</param>
 public sealed class RowGate(RingIdCheck ring, TableRows own, MemberClient members, Func<TableDifferences?> ownTables, IAudit audit)

@@ -24,38 +24,22 @@ public sealed class MemberClient(HttpClient http, IClusterKeys keys, NodeSetting
     public async Task<T?> PostAsync<T>(string daemonUrl, string path, object body, TimeSpan deadline, CancellationToken cancel)
         where T : class => (await OrderAsync<T>(daemonUrl, path, body, deadline, cancel)).Answer;
 
-    /// <summary>As <see cref="PostAsync"/>, and says if the daemon has a release without this call.</summary>
-    public async Task<(T? Answer, bool IsUnknown)> PostIfKnownAsync<T>(string daemonUrl, string path, object body, TimeSpan deadline)
-        where T : class
-    {
-        var (answer, _, isUnknown) = await SendAsync<T>(Post(daemonUrl, path, body), deadline, CancellationToken.None);
-        return (answer, isUnknown);
-    }
-
     /// <summary>As <see cref="PostAsync"/>, with the reason if the daemon refuses the call in its current state.</summary>
-    public async Task<(T? Answer, string? Refusal)> OrderAsync<T>(
+    public Task<(T? Answer, string? Refusal)> OrderAsync<T>(
         string daemonUrl,
         string path,
         object body,
         TimeSpan deadline,
         CancellationToken cancel
     )
-        where T : class
-    {
-        var (answer, refusal, _) = await SendAsync<T>(Post(daemonUrl, path, body), deadline, cancel);
-        return (answer, refusal);
-    }
+        where T : class => SendAsync<T>(Post(daemonUrl, path, body), deadline, cancel);
 
     private Uri UrlOf(string daemonUrl, string path) => new(new Uri(settings.Reach(daemonUrl)), path);
 
     private HttpRequestMessage Post(string daemonUrl, string path, object body) =>
         new(HttpMethod.Post, UrlOf(daemonUrl, path)) { Content = JsonContent.Create(body, options: Json) };
 
-    private async Task<(T? Answer, string? Refusal, bool IsUnknown)> SendAsync<T>(
-        HttpRequestMessage request,
-        TimeSpan deadline,
-        CancellationToken cancel
-    )
+    private async Task<(T? Answer, string? Refusal)> SendAsync<T>(HttpRequestMessage request, TimeSpan deadline, CancellationToken cancel)
         where T : class
     {
         using var _ = request;
@@ -71,9 +55,9 @@ public sealed class MemberClient(HttpClient http, IClusterKeys keys, NodeSetting
         {
             using var response = await http.SendAsync(request, timeout.Token);
             if (response.StatusCode == HttpStatusCode.Conflict)
-                return (null, (await response.Content.ReadFromJsonAsync<ProblemDetails>(Json, timeout.Token))?.Detail, false);
+                return (null, (await response.Content.ReadFromJsonAsync<ProblemDetails>(Json, timeout.Token))?.Detail);
             var answer = response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>(Json, timeout.Token) : null;
-            return (answer, null, response.StatusCode == HttpStatusCode.NotFound);
+            return (answer, null);
         }
         catch (Exception e)
             when (e is HttpRequestException or JsonException or IOException

@@ -43,9 +43,7 @@ public sealed class DocumentLocks(
             var left = request.WaitMilliseconds - (int)time.GetElapsedTime(began).TotalMilliseconds;
             if (left <= 0)
                 return GiveUp(silent.Count > 0 ? NoAnswer() : Busy);
-            var (grant, isOlder) = await AskAsync(view, name, request with { WaitMilliseconds = left });
-            if (isOlder)
-                continue; // after going back, a member can have the schema step without this call
+            var grant = await AskAsync(view, name, request with { WaitMilliseconds = left });
             (grant is null ? silent : granted).Add(name);
             if (grant?.Refusal is not null)
                 return GiveUp(grant);
@@ -110,13 +108,13 @@ public sealed class DocumentLocks(
     private LockOutcome End(DocumentLock request) => _table.Release(request.Id) ? new(false, true) : new(true, false);
 
     /// <summary>The board reads the revision of its own node itself.</summary>
-    /// <returns>No grant if the member did not answer.</returns>
-    private async Task<(LockGrant? Grant, bool IsOlder)> AskAsync(View view, string name, DocumentLock request)
+    /// <returns>Null if the member did not answer.</returns>
+    private async Task<LockGrant?> AskAsync(View view, string name, DocumentLock request)
     {
         if (name == settings.Name)
-            return (await _table.TakeAsync(request, CancellationToken.None) ? new(null, [name], null) : Busy, false);
+            return await _table.TakeAsync(request, CancellationToken.None) ? new(null, [name], null) : Busy;
         var deadline = TimeSpan.FromMilliseconds(request.WaitMilliseconds) + AnswerMargin;
-        return await client.PostIfKnownAsync<LockGrant>(view.Find(name)!.Facts.DaemonUrl, TakePath, request, deadline);
+        return await client.PostAsync<LockGrant>(view.Find(name)!.Facts.DaemonUrl, TakePath, request, deadline, CancellationToken.None);
     }
 
     private async Task<LockOutcome?> TellAsync(View view, string name, LockRelease release)

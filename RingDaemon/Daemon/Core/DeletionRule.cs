@@ -26,7 +26,7 @@ public sealed record SeenDeletion(string Key, string Origin, long Number, bool I
 /// <param name="IsCurrent">It has seen all others.</param>
 public sealed record Witness(bool Serves, GtidSet Executed, GtidSet Unwatched, bool IsCurrent, IReadOnlyList<SeenDeletion> Deletions)
 {
-    /// <summary>The rows that it did not have after <see cref="Executed"/>. Earlier releases name none.</summary>
+    /// <summary>The rows that it did not have after <see cref="Executed"/>.</summary>
     public IReadOnlyCollection<string> Lacks { get; init; } = [];
 
     /// <summary>For rows of unknown age, like those of an old dump.</summary>

@@ -77,7 +77,7 @@ public sealed class DeletionWitnesses(
         };
     }
 
-    /// <summary>The answers of the other members. Those with an earlier release have none.</summary>
+    /// <summary>The answers of the other members.</summary>
     /// <param name="needed">The name of a member that must answer, or null.</param>
     /// <returns>Null if that member is silent.</returns>
     public async Task<Witness[]?> OthersAsync(string table, string[] keys, string? needed)
@@ -87,22 +87,23 @@ public sealed class DeletionWitnesses(
                 .Current.Members.Where(m => m.Name != settings.Name && (m.Name == needed || (m.HasServer && !WasSilent(m.Name))))
                 .Select(async m => (m.Name, Answer: await AskAsync(m, table, keys)))
         );
-        return answers.Any(a => a.Name == needed && a.Answer is (null, IsUnknown: false))
+        return answers.Any(a => a.Name == needed && a.Answer is null)
             ? null
-            : [.. answers.Select(a => a.Answer.Report?.Read(settings.Database.Engine)).OfType<Witness>()];
+            : [.. answers.Select(a => a.Answer?.Read(settings.Database.Engine)).OfType<Witness>()];
     }
 
     private bool WasSilent(string name) => _silentAt.TryGetValue(name, out var at) && settings.Clock.GetElapsedTime(at) < SilentFor;
 
-    private async Task<(WitnessReport? Report, bool IsUnknown)> AskAsync(Member member, string table, string[] keys)
+    private async Task<WitnessReport?> AskAsync(Member member, string table, string[] keys)
     {
-        var answer = await members.PostIfKnownAsync<WitnessReport>(
+        var answer = await members.PostAsync<WitnessReport>(
             member.Facts.DaemonUrl,
             "/v1/rows/deletions",
             new { table, keys },
-            Deadline
+            Deadline,
+            CancellationToken.None
         );
-        if (answer.Answer is null)
+        if (answer is null)
             _silentAt[member.Name] = settings.Clock.GetTimestamp();
         return answer;
     }

@@ -83,9 +83,9 @@ public sealed class PeerEnrollment(
 
     private async Task<bool> ReservesAsync(Member member, NameClaim claim)
     {
-        var (answer, isOlder) = await client.PostIfKnownAsync<NameReservation>(member.Facts.DaemonUrl, "/v1/names", claim, AnswerTakes);
-        if (answer is null && !isOlder)
+        var answer = await client.PostAsync<NameReservation>(member.Facts.DaemonUrl, "/v1/names", claim, AnswerTakes, default);
+        if (answer is null)
             throw new EnrollmentException($"{member.Name} must confirm the name of a new node, but does not answer. See: connect status");
-        return answer?.IsReserved ?? true;
+        return answer.IsReserved;
     }
 }

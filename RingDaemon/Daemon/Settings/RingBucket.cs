@@ -82,7 +82,7 @@ public sealed class RingBucket(
 
         async Task<FileStoreReport> OfAsync(Member member) =>
             await client.GetAsync<FileStoreReport>(member.Facts.DaemonUrl, "/v1/settings/files/own", AnswerTakes, cancel)
-            ?? new(member.Name, "it does not answer, or runs an older release");
+            ?? new(member.Name, "it does not answer");
     }
 
     private static string NoRows(Exception e) => $"the database server does not answer: {e.Message.TrimEnd('.')}";

@@ -23,9 +23,7 @@ public sealed class RingSettingsCommands(
     private static readonly TimeSpan TripEnds = TimeSpan.FromSeconds(45);
 
     /// <summary>Such a member can become the sender of backups later.</summary>
-    private static readonly Trial Untested = new(
-        "the target was not tested: the node runs an older release, or did not answer. Finish the upgrade, or try again"
-    );
+    private static readonly Trial Untested = new("the target was not tested: the node did not answer. Try again");
 
     public async Task<SettingsReport> ShowAsync(CancellationToken cancel)
     {

@@ -81,7 +81,7 @@ public sealed class RingSettingsExchange(
         }
     }
 
-    /// <returns>Null if the member does not answer, or runs a release without these settings.</returns>
+    /// <returns>Null if the member does not answer.</returns>
     private async Task<OwnSettingsState?> WithAsync(Member member, CancellationToken cancel)
     {
         var (url, state) = (member.Facts.DaemonUrl, await StateAsync());
