@@ -11,9 +11,6 @@ public sealed partial record DnsSettings(string Name)
 {
     public const string Group = "dns";
 
-    /// <summary>The schema step of the first release with these settings.</summary>
-    public const int Step = 22;
-
     public const int UsualPort = 53;
 
     /// <summary>The port on which gdnsd listens.</summary>

@@ -184,14 +184,12 @@ public abstract class HaproxyProbeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_probe_stops_for_an_earlier_release_for_a_single_node_and_without_a_daemon()
+    public async Task The_probe_stops_for_a_single_node_and_without_a_daemon()
     {
         await StartAsync();
-        // A board that went back gets no watched request even before its daemon has told the others.
+        // Only the answer 204 passes the probe.
         _first.ProbeStatus = HttpStatusCode.OK;
         await ProbedAsync("n1 DOWN, n2 UP");
-        Want(TrafficState.Ready, TrafficState.Ready, firstStep: HaproxyProbe.Step - 1);
-        await StoppedAsync("n1 MAINT, n2 MAINT");
 
         _first.ProbeStatus = HttpStatusCode.NoContent;
         await RunsAgainAsync();
@@ -234,7 +232,7 @@ public abstract class HaproxyProbeTests : IAsyncDisposable
         async Task<IEnumerable<string>> WarningsAfterAsync(int seconds)
         {
             time.Advance(TimeSpan.FromSeconds(seconds));
-            await probe.KeepAsync(isSafe: true, Cancel);
+            await probe.KeepAsync(Cancel);
             return (await new QuickProbeCheck("n1", probe).RunAsync(Cancel)).Warnings.Select(warning => warning.Problem);
         }
     }
@@ -245,7 +243,7 @@ public abstract class HaproxyProbeTests : IAsyncDisposable
         await LaunchAsync(text => text.Replace(".if feature(LUA)", ".if 0", StringComparison.Ordinal));
         Want(TrafficState.Maintenance, TrafficState.Ready);
         await Eventually.IsTrueAsync(async () => await _runtime.StatesAsync(Cancel) is [{ Node: "n2", TakesTraffic: true }]);
-        await new HaproxyProbe(_runtime, NullLogger.Instance).KeepAsync(isSafe: true, Cancel);
+        await new HaproxyProbe(_runtime, NullLogger.Instance).KeepAsync(Cancel);
         Assert.Equal("n2", await OutcomeAsync(SendAsync("GET", "/")));
     }
 
@@ -316,13 +314,13 @@ public abstract class HaproxyProbeTests : IAsyncDisposable
         await _updater.StartAsync(Cancel);
     }
 
-    private void Want(TrafficState first, TrafficState second, int firstStep = HaproxyProbe.Step)
+    private void Want(TrafficState first, TrafficState second)
     {
-        static Member MemberOf(TinyBoard board, int step) =>
-            new(SimulatedNode.FactsOf(board.Name) with { WebUrl = $"http://127.0.0.1:{board.Port}", SchemaStep = step }, 1, Liveness.Alive);
+        static Member MemberOf(TinyBoard board) =>
+            new(SimulatedNode.FactsOf(board.Name) with { WebUrl = $"http://127.0.0.1:{board.Port}" }, 1, Liveness.Alive);
         _updater!.Want(
             new Dictionary<string, TrafficState> { ["n1"] = first, ["n2"] = second },
-            new(1, [MemberOf(_first, firstStep), MemberOf(_second, HaproxyProbe.Step)])
+            new(1, [MemberOf(_first), MemberOf(_second)])
         );
     }
 

@@ -335,7 +335,7 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
         Task UntilAsync(Func<string, bool> condition) =>
             Eventually.IsTrueAsync(async () =>
             {
-                await probe.KeepAsync(isSafe: true, cancel);
+                await probe.KeepAsync(cancel);
                 var servers = HaproxyServer.Parse(await runtime.CommandAsync($"show stat {HaproxyProbe.Backend} 4 -1", cancel));
                 return condition(string.Join(' ', servers.Take(2).Select(s => s.Status)));
             });

@@ -1,6 +1,4 @@
 using Connect.Node.Settings;
-using Connect.Node.Tables;
-using Connect.RingDaemon.Api;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Tests.Local;
 
@@ -50,15 +48,6 @@ public sealed class DnsEditTests
         Assert.Empty(Members[1].AddressesWith(later));
         Assert.Equal(["203.0.113.9"], new DnsMember("n1", null, "203.0.113.9", ["203.0.113.9"]).AddressesWith(later));
         Assert.Equal(["10.0.0.1"], Members[0].AddressesWith(DnsEdit.Apply(later, new() { Addresses = ["n1=none"] }, Members)));
-    }
-
-    [Fact]
-    public void A_ring_with_DNS_does_not_go_back_to_a_release_without_it()
-    {
-        var on = RingSettings.Empty.With(DnsSettings.Group, Plain.Values(), "n1", DateTimeOffset.UnixEpoch);
-        Assert.Contains("dns off", RestrictionKind.Loss(RestrictionReader.KindsOf(on), DnsSettings.Step - 1), StringComparison.Ordinal);
-        Assert.Null(RestrictionKind.Loss(RestrictionReader.KindsOf(on), DnsSettings.Step));
-        Assert.Empty(RestrictionReader.KindsOf(on.With(DnsSettings.Group, [], "n1", DateTimeOffset.UnixEpoch)));
     }
 
     [Fact]

@@ -1,5 +1,3 @@
-using Connect.RingDaemon.Membership;
-
 namespace Connect.RingDaemon.LoadBalancing;
 
 /// <summary>Keeps HAProxy's quick probe running (docs/adr/0081-quick-probe.md). Its backend gets the addresses, states and weights that
@@ -10,10 +8,7 @@ public sealed partial class HaproxyProbe(HaproxyRuntime boards, ILogger logger)
     /// <summary>The backend in config/haproxy.cfg.</summary>
     public const string Backend = "probed";
 
-    /// <summary>The schema step of the first release whose boards stop a write after a short pause.</summary>
-    public const int Step = 28;
-
-    /// <summary>HAProxy probes for so long after a renewal. A daemon of an earlier release would let the states grow old.</summary>
+    /// <summary>HAProxy probes for so long after a renewal. Without a daemon, the states would grow old.</summary>
     private const int LeaseSeconds = 10;
 
     /// <summary>If boards get traffic but none passes the probe for so long, the probe protects nobody. One minute.</summary>
@@ -29,16 +24,10 @@ public sealed partial class HaproxyProbe(HaproxyRuntime boards, ILogger logger)
     /// <summary>Boards get traffic, but none has passed the probe for a minute. Thread-safe.</summary>
     public bool IsInVain => _isInVain;
 
-    /// <summary>Whether all members, also the unreachable ones, have a release that allows the probe.</summary>
-    public static bool IsSafeIn(View view) => view.SchemaStep >= Step;
-
-    /// <summary>Must be called each second. The probe runs while it is safe, and a request has another node to go to.</summary>
-    /// <param name="isSafe">See <see cref="IsSafeIn"/>.</param>
+    /// <summary>Must be called each second. The probe runs while a request has another node to go to.</summary>
     /// <exception cref="LoadBalancerException">HAProxy does not answer.</exception>
-    public async Task KeepAsync(bool isSafe, CancellationToken cancel)
+    public async Task KeepAsync(CancellationToken cancel)
     {
-        if (!isSafe && !_runs)
-            return;
         // The copies first: if another daemon takes a node out meanwhile, this one does not put it back.
         var answer = await boards.CommandAsync($"show servers state {Backend}", cancel);
         var wasMissing = _isMissing;
@@ -52,7 +41,7 @@ public sealed partial class HaproxyProbe(HaproxyRuntime boards, ILogger logger)
         }
         var copies = HaproxyRuntime.Parse(answer);
         var nodes = await boards.StatesAsync(cancel);
-        var runs = isSafe && nodes.Count(node => node.State != TrafficState.Maintenance) > 1;
+        var runs = nodes.Count(node => node.State != TrafficState.Maintenance) > 1;
         // Several daemons can share one HAProxy. One that has just started must not stop the probe of the others.
         if (!runs && !_runs)
             return;

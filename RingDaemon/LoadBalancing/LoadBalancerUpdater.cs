@@ -33,7 +33,6 @@ public sealed partial class LoadBalancerUpdater(
 
     private readonly SemaphoreSlim _changed = new(0, 1);
     private volatile WantedState? _wanted;
-    private volatile bool _isProbeSafe;
     private readonly ReadOnlyTraffic _readOnlyTraffic = new();
     private readonly long _began = Stopwatch.GetTimestamp();
     private string? _fault;
@@ -63,7 +62,6 @@ public sealed partial class LoadBalancerUpdater(
 
     public void Want(IReadOnlyDictionary<string, TrafficState> states, View view, bool reserve = false)
     {
-        _isProbeSafe = HaproxyProbe.IsSafeIn(view);
         var servers = states
             .Where(s => view.Find(s.Key) is not null)
             .Select(s => (Member: view.Find(s.Key)!, State: s.Value))
@@ -147,7 +145,7 @@ public sealed partial class LoadBalancerUpdater(
                 Log.Changed(log, server.Name, now?.State, server.State);
             }
             if (Probe is not null)
-                await Probe.KeepAsync(_isProbeSafe, cancel);
+                await Probe.KeepAsync(cancel);
             if (hasChanged && wanted.Servers.Any(s => s.State != TrafficState.Ready))
                 await CutAsync();
             // Requests on a frozen node go to another one only when they are cut, so do not miss the moment when it is removed.

@@ -80,8 +80,6 @@ public sealed class DnsCommands(
     {
         if (!DnsKeeper.CanRunOn(settings))
             throw new SettingsException(NeedsOwnBalancer);
-        if (membership.Current.SchemaStep < DnsSettings.Step)
-            throw new SettingsException("A member runs a release without DNS. Upgrade all nodes first");
         await exchange.WithAllAsync(cancel);
         await LookUpAsync(cancel);
         var next = DnsEdit.Apply(dns.Settings ?? new(BoardHost), change, dns.Members());

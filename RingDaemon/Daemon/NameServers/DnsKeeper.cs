@@ -33,9 +33,6 @@ public sealed class DnsKeeper(
     /// <summary>Whether systemd or <c>connect run</c> can start gdnsd beside this node's own HAProxy.</summary>
     public static bool CanRunOn(NodeSettings node) => node.LoadBalancer.PerNode && node.SettingsFile == Installation.SettingsFile;
 
-    /// <summary>The next <see cref="DnsPlan.Ring"/>. Members that are down count too, because their HAProxy may still serve.</summary>
-    public static Guid? ProvableRing(View view, Guid? ring) => view.SchemaStep >= DnsPlan.ProofStep ? ring : null;
-
     public IReadOnlyList<DnsMember> Members() =>
         [
             .. from member in membership.Current.Members
@@ -145,7 +142,7 @@ public sealed class DnsKeeper(
         }
         if (membership.Current.Find(settings.Name) is null or { Liveness: Liveness.Left })
             return _plan;
-        var plan = PlanWith(dns) with { GeoIpFault = null, Ring = ProvableRing(membership.Current, ownRing.Current?.Id) };
+        var plan = PlanWith(dns) with { GeoIpFault = null, Ring = ownRing.Current?.Id };
         if (dns.GeoIp is null || plan.Listen.Count == 0 || Gdnsd.Program is not { } program)
             return plan;
         // A missing or damaged file would keep gdnsd from starting.

@@ -18,10 +18,7 @@ public sealed record DnsPlan(DnsSettings Settings, IReadOnlyList<DnsMember> Memb
     /// and gdnsd reads nothing else of an answer.</summary>
     public const int Proven = 299;
 
-    /// <summary>The schema step of the first release whose HAProxy answers a health check that names a ring.</summary>
-    public const int ProofStep = 23;
-
-    /// <summary>The id of the ring, which the health checks name; null until all members have <see cref="ProofStep"/>.</summary>
+    /// <summary>The id of the ring, which the health checks name; null until this node knows it.</summary>
     public Guid? Ring { get; init; }
 
     /// <summary>The public port for HTTPS; null without it.</summary>
