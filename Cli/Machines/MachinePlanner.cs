@@ -60,7 +60,7 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
             Donors = [MachinePlan.DaemonAt(member), .. enrollment.OtherMembers],
             OtherMachines = [member, .. plan.OtherMachines],
             // With the same port on all machines, they need the same firewall rules.
-            DatabasePort = DatabasePort ?? enrollment.DatabasePort ?? plan.DatabasePort,
+            DatabasePort = DatabasePort ?? enrollment.DatabasePort,
         };
     }
 

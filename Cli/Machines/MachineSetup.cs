@@ -102,7 +102,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         var own = MachinePlan.DaemonAt(await planner.AddressAsync(member, cancel));
         var offer = await inviter.EnrollAsync(daemon, ring, own, dryRun: true, cancel);
         var plan = await planner.NewcomerAsync(member, ring, offer, cancel);
-        var ofMember = plan with { Address = member, DatabasePort = offer.DatabasePort ?? MachinePlan.UsualDatabasePort };
+        var ofMember = plan with { Address = member, DatabasePort = offer.DatabasePort };
         await Preconditions.RequireAsync(plan, current, ofMember, cancel);
         return (plan, EnrollAsync);
 

@@ -110,15 +110,13 @@ internal static class StatusVerb
             return;
         WrappedText.Write(output, $"Zones: {string.Join(", ", zones.Select(zone => $"{zone.Key} ({NamesOf(zone)})"))}");
         // It can be the operator's choice, so it is no warning.
-        var answering = report.Nodes.Where(n => n.Minority is not null);
-        foreach (
-            var nodes in answering
-                .Where(n => n.Acknowledge is not (Acknowledgement.Zone or Acknowledgement.All))
-                .GroupBy(n => n.Acknowledge)
-        )
+        foreach (var nodes in report.Nodes.GroupBy(n => n.Acknowledge))
         {
-            var why = nodes.Key is { } level ? $"posts:acknowledge is {level.Word()}" : "an earlier release";
-            WrappedText.Write(output, $"Posts through {NamesOf(nodes)} do not wait for another zone ({why}).");
+            if (nodes.Key is { } level and not (Acknowledgement.Zone or Acknowledgement.All))
+                WrappedText.Write(
+                    output,
+                    $"Posts through {NamesOf(nodes)} do not wait for another zone (posts:acknowledge is {level.Word()})."
+                );
         }
     }
 

@@ -31,7 +31,7 @@ public sealed record PoolState(int Size, bool IsSettled, IReadOnlyList<Worker> W
     /// <summary>All its nodes: the workers, and the members that an operator added.</summary>
     public IReadOnlyList<Worker> Nodes { get; init; } = [];
 
-    /// <summary>The number of <see cref="Nodes"/> that are ready; null in the answer of an earlier release.</summary>
+    /// <summary>The number of <see cref="Nodes"/> that are ready; null if it is not known.</summary>
     public int? Ready { get; init; }
 
     /// <summary>What is wrong with the whole pool or ring, or why its state is not known; null if there is nothing.</summary>

@@ -5,7 +5,7 @@ namespace Connect.Node.Ring;
 /// <param name="MaxAgeHours">The next backup must end within this time. At least 1.</param>
 public sealed record BackupOutcome(string? Fault, int MaxAgeHours)
 {
-    /// <summary>Its target was that of the node's variables; null from earlier releases.</summary>
+    /// <summary>Its target was that of the node's variables; null in the file that an earlier release has saved.</summary>
     public bool? FromVariables { get; init; }
 
     /// <summary>What the backup has found in its target; null if nothing.</summary>

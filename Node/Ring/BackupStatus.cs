@@ -81,8 +81,7 @@ public sealed record NodeBackup
     /// <inheritdoc cref="Vanished"/>
     public LackedRows? Lacked { get; init; }
 
-    /// <summary>Findings about backups may be problems. False from earlier releases and during an upgrade, because their
-    /// <c>connect upgrade</c> rolls back at any problem.</summary>
+    /// <summary>Findings about backups may be problems. False during an upgrade, so that they cause no rollback.</summary>
     public bool AllowsProblems { get; init; }
 
     /// <summary>Null if there was none.</summary>

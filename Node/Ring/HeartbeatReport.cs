@@ -21,7 +21,7 @@ public sealed record HeartbeatReport(HeartbeatFault? CannotRead, HeartbeatFault?
     /// <summary>The age of this report in seconds.</summary>
     public double AgeSeconds { get; init; }
 
-    /// <summary>The board's jobs that keep failing; null from an earlier release.</summary>
+    /// <summary>The board's jobs that keep failing. Null means none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<FailingJob>? FailingJobs { get; init; }
 
@@ -29,7 +29,7 @@ public sealed record HeartbeatReport(HeartbeatFault? CannotRead, HeartbeatFault?
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LacksAlertReceiver { get; init; }
 
-    /// <summary>Null while the board serves everybody, and from an earlier release.</summary>
+    /// <summary>Null while the board serves everybody.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OverloadReport? Overload { get; init; }
 

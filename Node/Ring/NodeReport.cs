@@ -45,8 +45,8 @@ public sealed record NodeReport
 
     public ReplicationState Replication { get; init; }
 
-    /// <summary>Whether the second source is turned on for it; null from earlier releases.</summary>
-    public bool? UsesSecondSource { get; init; }
+    /// <summary>Whether the second source is turned on for it.</summary>
+    public bool UsesSecondSource { get; init; }
 
     /// <summary>The node from which its second channel replicates; null if that does not run.</summary>
     public string? SecondSource { get; init; }
@@ -103,7 +103,7 @@ public sealed record NodeReport
     [JsonConverter(typeof(OptionalWordConverter<MinorityPolicy>))]
     public MinorityPolicy? Minority { get; init; }
 
-    /// <summary>Its setting <c>posts:acknowledge</c>; null from releases that ignore zones.</summary>
+    /// <summary>Its setting <c>posts:acknowledge</c>; null if it is not known.</summary>
     [JsonConverter(typeof(OptionalWordConverter<Acknowledgement>))]
     public Acknowledgement? Acknowledge { get; init; }
 
@@ -114,7 +114,7 @@ public sealed record NodeReport
     public int SchemaStep { get; init; } = 1;
 
     /// <summary>All members present certificates to each other's database servers, so their connections can come from any address.
-    /// Otherwise, and in earlier releases, they must come from the announced one (docs/adr/0054).</summary>
+    /// Otherwise they must come from the announced one (docs/adr/0054).</summary>
     public bool AllHaveCertificates { get; init; }
 
     /// <summary>Rises when a setting was repaired that open sessions of the database server keep. The board then opens new ones.</summary>
@@ -124,7 +124,7 @@ public sealed record NodeReport
     /// what it remembers. It survives restarts. Compare it only for equality; it is empty until the first such change.</summary>
     public string RowsVersion { get; init; } = "";
 
-    /// <summary>The time that it uses, which its board takes; null from a release that always uses the machine's clock.</summary>
+    /// <summary>The time that it uses, which its board takes; null if it is not known.</summary>
     public DateTimeOffset? Now { get; init; }
 
     /// <summary>Its database server holds the data of another ring. The board must not answer from it.</summary>
@@ -143,7 +143,7 @@ public sealed record NodeReport
     /// <summary>What is different in the board's tables on its server; null if it is not known.</summary>
     public TableDifferences? Tables { get; init; }
 
-    /// <summary>Null from earlier releases, and in the short report without a position.</summary>
+    /// <summary>Null in the short report without a position.</summary>
     public NodeBackup? Backup { get; init; }
 
     /// <summary>What its own checks found. It makes the ring unhealthy.</summary>

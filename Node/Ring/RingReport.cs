@@ -150,14 +150,14 @@ public sealed record NodeStatus
     /// <summary>How long it can be away and still catch up from binary logs; null if the answering node does not know.</summary>
     public LogOutlook? Logs { get; init; }
 
-    /// <summary>Its setting <c>zone</c> (<see cref="ZoneName"/>); null from daemons of earlier releases.</summary>
+    /// <summary>Its setting <c>zone</c> (<see cref="ZoneName"/>); null if it is not known.</summary>
     public string? Zone { get; init; }
 
     /// <inheritdoc cref="NodeReport.Acknowledge"/>
     [JsonConverter(typeof(OptionalWordConverter<Acknowledgement>))]
     public Acknowledgement? Acknowledge { get; init; }
 
-    /// <summary>Whether the second source is turned on for it; null if it does not answer, or runs an earlier release.</summary>
+    /// <summary>Whether the second source is turned on for it; null if it does not answer.</summary>
     public bool? UsesSecondSource { get; init; }
 
     /// <inheritdoc cref="NodeReport.SecondSource"/>

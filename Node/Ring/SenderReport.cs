@@ -35,7 +35,7 @@ public sealed record SenderReport
     /// <summary>Why rows or files do not reach the target; null if they do.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>Null from earlier releases, and before the sender's first report.</summary>
+    /// <summary>Null before the sender's first report.</summary>
     public TargetMemory? Memory { get; init; }
 
     /// <summary>Null if none are known.</summary>
@@ -44,7 +44,7 @@ public sealed record SenderReport
     /// <summary>Null if no takeover is known.</summary>
     public TakeoverReport? Takeover { get; init; }
 
-    /// <summary>The sender has not been able to look for notes of a takeover yet. Earlier releases never look, and say false.</summary>
+    /// <summary>The sender has not been able to look for notes of a takeover yet.</summary>
     public bool AwaitsNotes { get; init; }
 
     /// <summary>The bucket keeps old versions of deleted backups, and its key may not delete them.</summary>

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Connect.Node.Settings;
 
-/// <summary>The group <c>backup</c> of the <see cref="RingSettings"/>. Earlier releases pass it on, and show no unknown group.</summary>
+/// <summary>The group <c>backup</c> of the <see cref="RingSettings"/>.</summary>
 public sealed class BackupSettings(IReadOnlyDictionary<string, string> values)
 {
     public const string TargetVariable = "CONNECT_BACKUP_TARGET",

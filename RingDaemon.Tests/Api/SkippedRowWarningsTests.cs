@@ -9,15 +9,6 @@ public sealed class SkippedRowWarningsTests
         OfOne = new("", "skips another row", "it has not replicated", "");
 
     [Fact]
-    public void No_warning_of_an_earlier_release_advises_deleting_a_post_from_a_wrong_clock()
-    {
-        var former = OfOne with { Reason = "its id is not valid: its time is in the future", Fix = "DELETE FROM post" };
-        var warning = Assert.Single(SkippedRowWarnings.Merge([Member("n1", former)]));
-        Assert.Equal("", warning.Fix);
-        Assert.Contains("finish the upgrade", warning.Reason, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void What_all_members_say_is_said_once_and_about_the_ring()
     {
         var together = SkippedRowWarnings.Merge([Member("n1", OfAll), Member("n2", OfAll, OfOne)]);

@@ -41,7 +41,6 @@ public sealed class ZoneReportTests
             """
             Zones: a (n1, n2), b (n3, n4)
             Posts through n2 do not wait for another zone (posts:acknowledge is one).
-            Posts through n4 do not wait for another zone (an earlier release).
 
             """,
             output.ToString(),

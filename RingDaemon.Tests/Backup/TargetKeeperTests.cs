@@ -168,7 +168,6 @@ public sealed class TargetKeeperTests : IDisposable
         var far = new NodeBackup { Plan = Plan, UnprotectedSeconds = 8 };
         Assert.Equal(ProblemKind.NoBackup.Name, Assert.Single(Warnings(new NodeBackup())).Problem);
         Assert.Equal(ProblemKind.BackupOnOwnDisk.Name, Assert.Single(Warnings(near)).Problem);
-        Assert.Empty(Warnings(new(), null)); // an earlier release may have a timer
         Assert.Empty(Warnings(near, new() { Elsewhere = true }));
         Assert.Empty(Warnings(near, far));
         Assert.Equal(ProblemKind.BackupOnOwnDisk.Name, Assert.Single(Warnings(new NodeBackup { SchedulesOnOwnDisk = true })).Problem);
@@ -212,7 +211,7 @@ public sealed class TargetKeeperTests : IDisposable
         Assert.Equal([ProblemKind.PostsUnprotected.Name], Problems(keeper.State));
         Assert.Equal(ProblemKind.BackupBehind.Name, Assert.Single(Judged(keeper.State with { AllowsProblems = true }).Warnings).Problem);
         Assert.Empty(Judged(keeper.State).Problems);
-        Assert.Empty(Judged(keeper.State with { AllowsProblems = true }, null).Problems);
+        Assert.Empty(Judged(keeper.State with { AllowsProblems = true }, new NodeBackup()).Problems);
         Assert.Empty(Problems(new NodeBackup()));
         await StepsAsync(keeper, full, Alone with { HasData = false });
         Assert.Empty(Problems(keeper.State));
@@ -287,14 +286,14 @@ public sealed class TargetKeeperTests : IDisposable
         }
     }
 
-    private IReadOnlyList<RingProblem> Warnings(params NodeBackup?[] nodes)
+    private IReadOnlyList<RingProblem> Warnings(params NodeBackup[] nodes)
     {
         var report = new RingReport().WithBackups(nodes, _time.GetUtcNow());
         Assert.Empty(report.Problems);
         return report.Warnings;
     }
 
-    private RingReport Judged(params NodeBackup?[] nodes) =>
+    private RingReport Judged(params NodeBackup[] nodes) =>
         new RingReport().WithBackups(nodes, _time.GetUtcNow()).WithBackupProblems(nodes, alertSeconds: 60, RingCommands.InFolder("/ring"));
 
     private string[] Problems(NodeBackup node) => [.. Judged(node with { AllowsProblems = true }).Problems.Select(found => found.Problem)];

@@ -23,7 +23,7 @@ public sealed class BoardJobsCheckTests
     }
 
     [Theory]
-    [InlineData(""" "heard": [] """, 0)] // an earlier release
+    [InlineData(""" "heard": [] """, 0)]
     [InlineData(""" "failingJobs": [] """, 0)]
     [InlineData(""" "cannotWrite": { "reason": "down", "seconds": 130 }, """ + Jobs, 0)]
     [InlineData(Jobs, 60)]

@@ -55,7 +55,7 @@ public sealed class TableChangeTests
     }
 
     [Fact]
-    public void A_node_with_an_older_version_or_without_an_answer_does_not_keep_others_waiting()
+    public void A_node_without_a_position_or_without_an_answer_does_not_keep_others_waiting()
     {
         Assert.False(Look("a 1-1-5", "-"));
         Assert.True(Look("a 1-1-5", "-"));

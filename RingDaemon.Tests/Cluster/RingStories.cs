@@ -493,7 +493,6 @@ public abstract class RingStories(TestRing ring)
             "99",
             "http://127.0.0.1:7999",
             DateTimeOffset.UtcNow,
-            null,
             null
         );
 

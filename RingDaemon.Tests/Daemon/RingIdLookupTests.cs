@@ -13,7 +13,7 @@ namespace Connect.RingDaemon.Tests.Daemon;
 
 public sealed class RingIdLookupTests
 {
-    private static readonly JoinRequest Request = new("n2", Engine.MariaDB, "MariaDB 10.11", 2, "2", "http://n2", default, "ring-b", null);
+    private static readonly JoinRequest Request = new("n2", Engine.MariaDB, "MariaDB 10.11", 2, "2", "http://n2", default, "ring-b");
     private static readonly JoinCallResult Slow = new(TimedOut: true);
 
     private readonly FakeTimeProvider _time = new();

@@ -17,8 +17,7 @@ public class AdmissionTests
         Origin: "4",
         "http://127.0.0.1:7099",
         Now,
-        HoldsRing: null,
-        Foreign: null
+        HoldsRing: null
     );
 
     private static readonly GtidSet Executed = GtidSet.Parse(Engine.MariaDB, "1-1-7,2-2-5,9-9-1");
@@ -43,7 +42,6 @@ public class AdmissionTests
             { Newcomer with { Engine = Engine.MySQL, EngineVersion = "MySQL 9.7.4" }, "Set database:engine to MariaDB" },
             { Newcomer with { Clock = Now.AddSeconds(31) }, "differ by 31 s" },
             { Newcomer with { Clock = Now.AddSeconds(-31) }, "Set the clock" },
-            { Newcomer with { Foreign = "the schemas shop" }, "already holds the schemas shop" },
             { Newcomer with { HoldsRing = "ring-b" }, "another ring" },
             { Newcomer with { Name = "n2" }, "Choose another name" },
             { Newcomer with { ServerId = 2 }, "Give the server the id 4" },

@@ -24,16 +24,16 @@ public static class BackupHealth
             ],
         };
 
-    /// <param name="nodes">Of the members that have answered. Null for one of an earlier release, which may take backups.</param>
-    public static RingReport WithBackups(this RingReport report, IReadOnlyList<NodeBackup?> nodes, DateTimeOffset now)
+    /// <param name="nodes">Of the members that have answered.</param>
+    public static RingReport WithBackups(this RingReport report, IReadOnlyList<NodeBackup> nodes, DateTimeOffset now)
     {
-        var status = Of([.. nodes.OfType<NodeBackup>()]);
+        var status = Of(nodes);
         var warnings = status.Targets.SelectMany(target => WarningsOf(target, now)).ToList();
-        var isOnOwnDisk = status.Best?.Plan!.OnOwnDisk ?? nodes.Any(node => node is { SchedulesOnOwnDisk: true });
+        var isOnOwnDisk = status.Best?.Plan!.OnOwnDisk ?? nodes.Any(node => node.SchedulesOnOwnDisk);
         var where = status.Best?.Plan!.Target ?? "the folder of the scheduled backups";
         if (isOnOwnDisk && !status.Elsewhere)
             warnings.Add(new("", ProblemKind.BackupOnOwnDisk, $"{where} would be lost together with the board's data", SetUp));
-        else if (status is { Elsewhere: false, Best: null } && !nodes.Contains(null))
+        else if (status is { Elsewhere: false, Best: null })
             warnings.Add(new("", ProblemKind.NoBackup, "no node that answers has a target for backups", SetUp));
         // The timer's service reports its own results.
         warnings.RemoveAll(found => report.Warnings.Any(known => (known.Node, known.Problem) == (found.Node, found.Problem)));

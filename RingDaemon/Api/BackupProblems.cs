@@ -15,19 +15,19 @@ public static class BackupProblems
     /// <param name="alertSeconds">The setting <c>alertAfterSeconds</c>.</param>
     public static RingReport WithBackupProblems(
         this RingReport report,
-        IReadOnlyList<NodeBackup?> nodes,
+        IReadOnlyList<NodeBackup> nodes,
         int alertSeconds,
         RingCommands commands
     )
     {
-        RingProblem[] losses = [.. Losses([.. nodes.OfType<NodeBackup>()], commands)];
+        RingProblem[] losses = [.. Losses(nodes, commands)];
         report = report with { Warnings = [.. report.Warnings, .. OldBackups(report.Backup!, commands)] };
-        if (!nodes.All(node => node is { AllowsProblems: true }))
+        if (!nodes.All(node => node.AllowsProblems))
             return report with { Warnings = [.. report.Warnings, .. losses] };
         var limit = BackupStatus.PromisedSeconds + (alertSeconds > 0 ? alertSeconds : OptionalSettings.DefaultAlertAfterSeconds);
         var lasting =
             from warning in report.Warnings
-            let kind = KindOf(warning, report.Backup!, nodes.FirstOrDefault(node => node!.Node == warning.Node), limit)
+            let kind = KindOf(warning, report.Backup!, nodes.FirstOrDefault(node => node.Node == warning.Node), limit)
             where kind is not null
             select new RingProblem("", kind, $"on {warning.Node}, {warning.Problem}: {warning.Reason}", warning.Fix);
         return report with { Problems = [.. report.Problems, .. losses, .. lasting] };
@@ -52,7 +52,7 @@ public static class BackupProblems
             ? target.TriedSeconds > LongestFirstBackup.TotalSeconds
             : target.TriedSeconds > limit && !(target.UnprotectedSeconds <= limit);
 
-    private static IEnumerable<RingProblem> Losses(List<NodeBackup> nodes, RingCommands commands)
+    private static IEnumerable<RingProblem> Losses(IReadOnlyList<NodeBackup> nodes, RingCommands commands)
     {
         var accept = commands.Verb("recover --accept");
         foreach (var node in nodes.Where(node => node.Vanished is not null).DistinctBy(node => node.Plan?.Place))

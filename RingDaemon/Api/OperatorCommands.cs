@@ -112,7 +112,7 @@ public sealed class OperatorCommands(
         node is null
         || (node is { MysqlUp: true, Replication: ReplicationState.Running } && node.Source == source)
         || node.SecondChannelPointsAt.Contains(source)
-        || (node.UsesSecondSource == true && node.Members.Any(m => m.Name == source && m.State == NodeState.Alive));
+        || (node.UsesSecondSource && node.Members.Any(m => m.Name == source && m.State == NodeState.Alive));
 
     public async Task<IResult> LeaveAsync(bool dryRun, CancellationToken cancel)
     {

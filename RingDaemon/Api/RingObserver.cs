@@ -36,7 +36,7 @@ public sealed class RingObserver(
     /// <summary>Shorter than the time that the command line waits for this node's own answer.</summary>
     private static readonly TimeSpan RingTimeout = TimeSpan.FromMilliseconds(2500);
 
-    /// <summary>Members of earlier releases ask this node about a third one, and wait this long.</summary>
+    /// <summary>How long <c>GET /v1/nodes/{name}</c> waits for that member.</summary>
     private static readonly TimeSpan WitnessTimeout = TimeSpan.FromMilliseconds(400);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
@@ -133,7 +133,7 @@ public sealed class RingObserver(
             Warnings = SkippedRowWarnings.Merge(answers.Values),
             Nodes = [.. report.Nodes.Select(n => n.WithHeartbeats(answers) with { Logs = outlooks.GetValueOrDefault(n.Name) })],
         };
-        NodeBackup?[] backups = [.. answers.Values.Select(a => a.Backup)];
+        NodeBackup[] backups = [.. answers.Values.Select(a => a.Backup).OfType<NodeBackup>()];
         report = report.WithBackups(backups, time.GetUtcNow()).WithBackupProblems(backups, settings.AlertAfterSeconds, commands);
         report = report.WithTakeover(settings.IsSilent(), settings.Takeover(), backups, commands);
         return (await late)

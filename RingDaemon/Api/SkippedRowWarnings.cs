@@ -9,10 +9,6 @@ namespace Connect.RingDaemon.Api;
 /// </summary>
 public sealed class SkippedRowWarnings(NodeSettings settings, RingCommands commands, TimeProvider time)
 {
-    /// <summary>Earlier releases skip acknowledged posts for this reason, and advise deleting them.</summary>
-    private const string FormerReason = "its id is not valid: its time is in the future",
-        UntilUpgrade = "its time is in the future, which this node's release does not show. Keep the row, and finish the upgrade";
-
     /// <summary>A report of the board is valid for this time. One minute.</summary>
     private static readonly TimeSpan Lasts = TimeSpan.FromMinutes(1);
 
@@ -43,7 +39,6 @@ public sealed class SkippedRowWarnings(NodeSettings settings, RingCommands comma
         [
             .. members
                 .SelectMany(m => m.Warnings)
-                .Select(w => w.Reason == FormerReason ? w with { Reason = UntilUpgrade, Fix = "" } : w)
                 .GroupBy(w => (w.Problem, w.Reason))
                 .SelectMany(same =>
                     members.Count > 1 && same.Count() == members.Count ? [same.First() with { Node = "" }] : same.AsEnumerable()

@@ -14,7 +14,7 @@ public static class TakeoverHealth
         this RingReport report,
         bool isSilent,
         Succession? decision,
-        IReadOnlyList<NodeBackup?> nodes,
+        IReadOnlyList<NodeBackup> nodes,
         RingCommands commands
     )
     {
@@ -26,12 +26,12 @@ public static class TakeoverHealth
         }
         if (decision is null)
             return report;
-        var seen = nodes.Select(node => node?.Sender?.Takeover).OfType<TakeoverReport>().ToList();
+        var seen = nodes.Select(node => node.Sender?.Takeover).OfType<TakeoverReport>().ToList();
         var unaware = seen.SelectMany(one => one.Unaware).ToHashSet();
         var findings = decision.IsReplaced
             ? [Replaced(decision, commands)]
             : seen.SelectMany(one => one.Writing).Distinct().Select(ring => Returned(decision, ring, unaware.Contains(ring), commands));
-        var allowsProblems = nodes.All(node => node is { AllowsProblems: true });
+        var allowsProblems = nodes.All(node => node.AllowsProblems);
         var areProblems = findings.ToLookup(found => found.IsOpen && allowsProblems, found => found.Finding);
         return report with
         {

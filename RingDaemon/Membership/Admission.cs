@@ -7,7 +7,6 @@ namespace Connect.RingDaemon.Membership;
 /// cluster.</summary>
 /// <param name="Clock">The time on its clock, UTC.</param>
 /// <param name="HoldsRing">The id of the ring whose data its server has, or null if the server is empty.</param>
-/// <param name="Foreign">A description of other data on its server. Only older versions send it: newer ones check this themselves.</param>
 public sealed record JoinRequest(
     string Name,
     Engine Engine,
@@ -16,8 +15,7 @@ public sealed record JoinRequest(
     string Origin,
     string DaemonUrl,
     DateTimeOffset Clock,
-    string? HoldsRing,
-    string? Foreign
+    string? HoldsRing
 )
 {
     /// <inheritdoc cref="MemberFacts.HasCertificate"/>
@@ -90,9 +88,6 @@ public static class Admission
         if (difference > MaxClockDifference)
             return $"the clocks of {request.Name} and {me.Name} differ by {difference.TotalSeconds:0} s; at most "
                 + $"{MaxClockDifference.TotalSeconds:0} s are allowed. Set the clock (chrony, timedatectl set-ntp true) and join again.";
-        if (request.Foreign is { } foreign)
-            return $"the server of {request.Name} already holds {foreign}. Joining would mix or delete this data. "
-                + "Give the node an empty server, or save the data and drop the schema.";
         if (request.HoldsRing is { } other && other != ringId)
             return $"the server of {request.Name} holds the data of another ring ({other}, this one is {ringId ?? "not created yet"}). "
                 + "Give the node an empty server.";

@@ -43,7 +43,7 @@ public sealed class TableChange(string me, Engine engine)
         return HasAll(mine) && others.Values.Any(o => o.Damaging != mine.Damaging && HasAll(o));
     }
 
-    /// <summary>The position of a node with an older version is not known.</summary>
+    /// <summary>A node whose position is not known keeps no other waiting.</summary>
     private bool HasAll(TableDifferences tables) => tables.ReceivesNothing || PositionOf(tables)?.Contains(_goal) != false;
 
     private GtidSet? PositionOf(TableDifferences tables) => tables.Position is { } position ? GtidSet.Parse(engine, position) : null;

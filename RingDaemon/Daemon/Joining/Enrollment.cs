@@ -30,14 +30,14 @@ public sealed record EnrollmentRequest(string Proof, string DaemonUrl, bool DryR
 /// <param name="PublicUrl">The board's address in the member's settings.</param>
 /// <param name="Minority">The member's setting, which must be the same on all nodes.</param>
 /// <param name="Secrets">Null in a dry run.</param>
-/// <param name="DatabasePort">The port of the member's database server; null from older versions, which use the usual one.</param>
+/// <param name="DatabasePort">The port of the member's database server.</param>
 public sealed record Enrollment(
     string Name,
     string Cluster,
     string PublicUrl,
     MinorityPolicy Minority,
     RingSecrets? Secrets,
-    int? DatabasePort = null
+    int DatabasePort
 )
 {
     /// <summary>The ring has a certificate for all its machines, or gets one.</summary>

@@ -196,8 +196,7 @@ public sealed partial class RingJoin(
             identity.Origin,
             settings.Daemon.Url,
             time.GetUtcNow(),
-            owner.RingId?.ToString(),
-            Foreign: null
+            owner.RingId?.ToString()
         )
         {
             HasCertificate = settings.Database.MemberTls().Client is not null,

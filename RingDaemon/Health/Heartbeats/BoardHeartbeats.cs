@@ -10,7 +10,7 @@ public sealed class BoardHeartbeats(TimeProvider time)
 
     private volatile Received? _last;
 
-    /// <summary>Null if the board sends no reports. Boards of older versions do not send any.</summary>
+    /// <summary>Null if the board sends no reports.</summary>
     public HeartbeatReport? Current =>
         _last is { } last && time.GetElapsedTime(last.At) is var age && age < ValidFor
             ? last.Report with
