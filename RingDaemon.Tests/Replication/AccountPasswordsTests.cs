@@ -23,7 +23,6 @@ public sealed class AccountPasswordsTests(TestServers servers)
         // With both passwords a call that was too slow can be repeated.
         var daemon = new Account(server.Accounts.Daemon.User, server.Accounts.Daemon.Password, [New]);
         var passwords = new AccountPasswords(server.Settings.Database, daemon);
-        Assert.True(await Eventually.AnsweredAsync(() => passwords.CanChangeAsync(cancel)));
         var initFile = await Eventually.AnsweredAsync(() => passwords.InitFileAsync(cancel));
         Assert.EndsWith("init.sql", initFile, StringComparison.Ordinal);
         await server.AdminAsync("SET sql_log_bin = 0; ALTER USER connect_board@'%' ACCOUNT LOCK");

@@ -21,7 +21,7 @@ public sealed class LoginCheckTests(TestServers servers)
     public async Task An_account_that_cannot_log_in_is_a_problem_with_the_servers_error(Engine engine)
     {
         using var server = await servers.StartAsync(engine);
-        var check = Check(server, (_, _, _) => throw new DatabaseUnavailableException("an older version started this server"));
+        var check = Check(server, (_, _, _) => throw new DatabaseUnavailableException("the account cannot be repaired"));
         Assert.Empty((await check.RunAsync(Cancel)).Problems);
 
         await server.AdminAsync("ALTER USER 'connect_replication'@'%' IDENTIFIED BY 'Aa1_another_password'");

@@ -2,7 +2,6 @@ using System.Data.Common;
 using Connect.Cli.Local;
 using Connect.Node.Database;
 using Connect.Node.Settings;
-using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Replication;
 using Dapper;
 
@@ -54,14 +53,6 @@ public sealed class MariaDbCrashTests(TestServers servers)
         Assert.Equal(1, await daemon.RunAsync(c => c.ExecuteScalar<int>("SELECT @@SESSION.sql_log_bin"), Soon, Cancel));
         using var later = server.Login(server.Accounts.Peer);
         await WaitAsync(later);
-
-        // A server that an older version started has no procedure.
-        var check = new InitFileCheck(new() { Name = "n1", Database = { Schema = TestServer.Schema } }, daemon);
-        Assert.Empty((await Eventually.AnsweredAsync(() => check.RunAsync(Cancel))).Warnings);
-        await server.AdminAsync($"DROP PROCEDURE {TestServer.Schema}.{MariaDbPosition.Procedure}");
-        Assert.Single((await Eventually.AnsweredAsync(() => check.RunAsync(Cancel))).Warnings);
-        await server.Replication.AdoptAsync(never, Cancel);
-        Assert.Equal(never, await server.Replication.PositionAsync(Cancel));
     }
 
     [Fact]

@@ -340,7 +340,7 @@ public abstract class ServerStories(TestServers servers, Engine engine)
         Assert.True(copies.Executed.Contains(position));
         Assert.Equal([sent.Id], copies.Rows!);
 
-        // A server that was set up by an older version lacks this right.
+        // Somebody removes this right.
         await reader.AdminAsync(
             "SET SESSION sql_log_bin = 0; REVOKE ALL PRIVILEGES, GRANT OPTION FROM 'connect_peer'@'%'; FLUSH PRIVILEGES"
         );

@@ -81,7 +81,7 @@ public sealed class LoginCheck(
             refused = await TryAsync(Own, accounts.All, cancel);
             _didNotHelp = refused.Length > 0 ? settings.Clock.GetTimestamp() : null;
         }
-        // This account is needed only to repair the daemon's. A server that an older version started does not have it.
+        // This account is needed only to repair the daemon's.
         var onlyRepair = refused is [var (only, _)] && only == accounts.Repair;
         _refused[settings.Name] = onlyRepair ? [] : refused;
         Member[] others = [.. membership.Current.Members.Where(m => m.Name != settings.Name && m.HasServer)];
@@ -131,7 +131,7 @@ public sealed class LoginCheck(
         if (_didNotHelp is { } at && settings.Clock.GetElapsedTime(at) < RestoreAgain)
             return false;
         var repaired = false;
-        // The daemon's own account is needed for the others. The one that repairs it comes last, because an older version has none.
+        // The daemon's own account is needed for the others. The one that repairs it comes last.
         var order = refused.OrderByDescending(r => r.Account == accounts.Daemon).ThenBy(r => r.Account == accounts.Repair);
         foreach (var (account, error) in order)
         {
@@ -142,7 +142,7 @@ public sealed class LoginCheck(
             }
             catch (Exception e) when (e is DatabaseUnavailableException or DbException)
             {
-                break; // an older version started the server, or both accounts of the daemon were deleted
+                break; // both accounts of the daemon were deleted
             }
         }
         return repaired;

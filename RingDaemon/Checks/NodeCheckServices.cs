@@ -95,8 +95,6 @@ internal static class NodeCheckServices
     {
         Database NewConnection() => ConnectionTo(settings, accounts);
         var server = NewConnection();
-        if (settings.Database.Engine == Engine.MariaDB)
-            services.AddSingleton<INodeCheck>(_ => new InitFileCheck(settings, server));
         services.AddSingleton<RestoreAccount>(p =>
             async (user, why, cancel) =>
             {

@@ -25,7 +25,7 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
 
     public RowColumns Columns { get; init; } = new();
 
-    /// <remarks>Null if the account has no right to read them, because an older version set up the server.</remarks>
+    /// <remarks>Null if the account has lost the right to read them.</remarks>
     public Task<ModificationCounters?> CountersAsync(CancellationToken cancel, string? table = null) =>
         database.RunAsync(
             connection =>

@@ -86,8 +86,6 @@ public sealed partial class PasswordKeeper(
     {
         try
         {
-            if (!await server.CanChangeAsync(cancel))
-                return "its database server was started by an older version. Restart the server";
             var init = await server.InitFileAsync(cancel);
             await _one.WaitAsync(cancel);
             try
@@ -159,8 +157,8 @@ public sealed partial class PasswordKeeper(
         audit.Add($"repair the database account {user}", why, "done; to change passwords, use password rotate");
     }
 
-    /// <summary>Ends the sessions of other nodes that were opened with older passwords. Members open new ones. A server that an older
-    /// version started cannot do this; then they stay open.</summary>
+    /// <summary>Ends the sessions of other nodes that were opened with older passwords. Members open new ones. If the server
+    /// refuses, they stay open.</summary>
     /// <returns>Whether the sessions have ended.</returns>
     public async Task<bool> EndOldSessionsAsync(CancellationToken cancel)
     {

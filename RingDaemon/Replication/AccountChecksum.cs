@@ -12,7 +12,7 @@ public static class AccountChecksum
 
     /// <summary>A text that is different after each change.</summary>
     /// <param name="connection">Of the daemon, with the board's schema as its default schema.</param>
-    /// <exception cref="DbException">An older version started the server, or the daemon has lost its rights.</exception>
+    /// <exception cref="DbException">The daemon has lost its rights.</exception>
     public static string Read(DbConnection connection)
     {
         var text = new StringBuilder();

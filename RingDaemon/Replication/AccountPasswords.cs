@@ -40,29 +40,17 @@ public sealed class AccountPasswords(DatabaseSettings settings, Account daemon)
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {
-            return null; // an older version started the server, or the daemon's own account must be repaired first
+            return null; // the daemon's own account must be repaired first
         }
     }
-
-    /// <summary>Whether the init file of the server has created the procedure. Older versions did not.</summary>
-    /// <exception cref="DatabaseUnavailableException">The server does not answer, or refuses the login.</exception>
-    public Task<bool> CanChangeAsync(CancellationToken cancel) =>
-        RunAsync(
-            connection =>
-                connection.ExecuteScalar<int>(
-                    "SELECT COUNT(*) FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = @schema AND ROUTINE_NAME = @name",
-                    new { schema = settings.Schema, name = Procedure }
-                ) > 0,
-            cancel
-        );
 
     /// <summary>The init file, which sets the passwords at each start of the server.</summary>
     /// <exception cref="DatabaseUnavailableException">The server does not answer.</exception>
     public Task<string> InitFileAsync(CancellationToken cancel) =>
         RunAsync(connection => connection.ExecuteScalar<string?>("SELECT @@GLOBAL.init_file") ?? "", cancel);
 
-    /// <summary>Sets passwords. Doing it again changes nothing. A server that an older version started lacks the account that repairs the
-    /// daemon's, so that one is left out there.</summary>
+    /// <summary>Sets passwords. Doing it again changes nothing. If the account that repairs the daemon's is missing, it is left
+    /// out.</summary>
     /// <exception cref="DatabaseUnavailableException">The server does not answer, or refuses. The message contains no password.</exception>
     public Task SetAsync(IReadOnlyList<(string User, string Password)> passwords, CancellationToken cancel) =>
         RunAsync(
@@ -121,7 +109,7 @@ public sealed class AccountPasswords(DatabaseSettings settings, Account daemon)
     /// <param name="accounts">The accounts that other nodes use.</param>
     /// <param name="cancel">Ends the call.</param>
     /// <exception cref="DatabaseUnavailableException">The server does not answer.</exception>
-    /// <exception cref="DbException">An older version started the server, so the procedure is missing.</exception>
+    /// <exception cref="DbException">The procedure is missing.</exception>
     public Task EndSessionsAsync(long first, IReadOnlyList<Account> accounts, CancellationToken cancel) =>
         RunAsync(
             connection =>

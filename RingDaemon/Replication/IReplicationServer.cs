@@ -194,8 +194,7 @@ public interface IPeerServer : IDisposable
 }
 
 /// <param name="Executed">The transactions that the peer has executed.</param>
-/// <param name="Rows">The ids of the requested rows that it has; null if its accounts are from an older version and may not read
-/// them.</param>
+/// <param name="Rows">The ids of the requested rows that it has; null if it does not let this node read them.</param>
 public sealed record PeerCopies(GtidSet Executed, IReadOnlySet<Guid>? Rows);
 
 /// <param name="Executed">The transactions that the peer has executed.</param>

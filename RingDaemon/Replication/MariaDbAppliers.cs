@@ -58,8 +58,10 @@ internal sealed class MariaDbAppliers(MariaDbChannels channels, string schema)
     public void Choose(DbConnection connection, bool isFree, long lacking)
     {
         var isOutOfService = connection.ExecuteScalar<string>("SELECT CAST(@@GLOBAL.read_only AS CHAR)") is not ("0" or "OFF");
-        if (!isFree && !(isOutOfService && MariaDbPosition.TryRenew(connection, schema)))
+        if (!isFree && !isOutOfService)
             return;
+        if (!isFree)
+            MariaDbPosition.Renew(connection, schema);
         _harmless = Starts(connection);
         var inParallel = isOutOfService && lacking >= Much;
         try

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Data.Common;
 using Connect.Node.Database;
 using Dapper;
@@ -18,42 +17,14 @@ internal static class MariaDbPosition
     /// <summary>Each attempt to end a session is followed by a pause of 1 ms. Most sessions end at the first.</summary>
     private const int MaxAttempts = 3000;
 
-    /// <summary>ER_SP_DOES_NOT_EXIST and ER_PROCACCESS_DENIED_ERROR.</summary>
-    private static readonly FrozenSet<int> NoProcedure = [1305, 1370];
-
-    /// <summary>Whether the server has the procedure, and this account may see it.</summary>
-    public static bool IsProtected(DbConnection connection, string schema) =>
-        connection.ExecuteScalar<int>(
-            "SELECT COUNT(*) FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = @schema AND ROUTINE_NAME = @name",
-            new { schema, name = Procedure }
-        ) > 0;
-
-    /// <summary>Replication must be stopped. A server that an older version started has no procedure. It gets the statement without
-    /// protection, because it could otherwise never finish a copy or a resync.</summary>
-    public static void Set(DbConnection connection, string schema, string position)
-    {
-        if (!TrySet(connection, schema, position))
-            connection.Execute("SET GLOBAL gtid_slave_pos = @position", new { position });
-    }
+    /// <summary>Replication must be stopped.</summary>
+    public static void Set(DbConnection connection, string schema, string position) =>
+        connection.Execute($"CALL `{schema}`.{Procedure}(@position)", new { position });
 
     /// <summary>Sets the position to what it is, which frees all domains that appliers have left taken. Replication must be
     /// stopped.</summary>
-    /// <returns>False if the server has no procedure.</returns>
-    public static bool TryRenew(DbConnection connection, string schema) =>
-        TrySet(connection, schema, connection.ExecuteScalar<string>("SELECT @@GLOBAL.gtid_slave_pos") ?? "");
-
-    private static bool TrySet(DbConnection connection, string schema, string position)
-    {
-        try
-        {
-            connection.Execute($"CALL `{schema}`.{Procedure}(@position)", new { position });
-            return true;
-        }
-        catch (DbException e) when (NoProcedure.Contains(Database.ErrorNumber(e)))
-        {
-            return false;
-        }
-    }
+    public static void Renew(DbConnection connection, string schema) =>
+        Set(connection, schema, connection.ExecuteScalar<string>("SELECT @@GLOBAL.gtid_slave_pos") ?? "");
 
     /// <summary>The body of <see cref="Procedure"/>, whose parameter is <c>wanted</c>. It goes on if its caller dies. If the server does,
     /// its next start unlocks the account. It also ends waits of other accounts, like that of an administrator.</summary>

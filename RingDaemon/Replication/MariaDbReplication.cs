@@ -188,7 +188,7 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
         );
 
     /// <summary>A change of many rows in a table without a primary key can take days, because the server reads the whole table for each
-    /// row. A server that an older version started has no procedure that ends it.</summary>
+    /// row.</summary>
     private void EndForeignChange(DbConnection connection) =>
         connection.Execute($"CALL `{Schema}`.{MariaDbDialect.EndForeignChangeProcedure}()");
 

@@ -234,7 +234,7 @@ public sealed partial class MySqlReplication(DatabaseSettings settings, Account 
         }
         catch (DbException)
         {
-            return status; // a server that an older version started does not allow it
+            return status; // the daemon has lost the right to read it
         }
     }
 

@@ -215,7 +215,7 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
         }
         catch (DbException) when (connection.State == System.Data.ConnectionState.Open)
         {
-            return null; // an older version started this server, and did not grant this right
+            return null; // the daemon has lost this right
         }
     }
 

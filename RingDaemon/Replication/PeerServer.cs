@@ -18,10 +18,10 @@ public sealed class PeerServer : IPeerServer
 
     private const int DriverSeconds = 2;
 
-    /// <summary>ER_TABLEACCESS_DENIED_ERROR, ER_COLUMNACCESS_DENIED_ERROR, ER_NO_SUCH_TABLE: an older version set up the server.</summary>
+    /// <summary>ER_TABLEACCESS_DENIED_ERROR, ER_COLUMNACCESS_DENIED_ERROR, ER_NO_SUCH_TABLE: a right or a table is missing.</summary>
     private static readonly FrozenSet<int> MayNotRead = [1142, 1143, 1146];
 
-    /// <summary>The time after which a server that refused to look up rows is asked again. It may have been upgraded.</summary>
+    /// <summary>The time after which a server that refused to look up rows is asked again. It may have been repaired.</summary>
     private static readonly TimeSpan AskForRowsAgain = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);

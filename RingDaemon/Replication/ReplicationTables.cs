@@ -20,7 +20,7 @@ internal static class ReplicationTables
         "DECLARE actual, spare INT; DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN SET SESSION sql_log_bin = 1; RESIGNAL; END; "
         + $"SET SESSION sql_log_bin = 0; {string.Concat(Of(engine).Select(Statements))}SET SESSION sql_log_bin = 1;";
 
-    /// <summary>Calls <see cref="Procedure"/>. A server that an older version started does not have it, which is no error.</summary>
+    /// <summary>Calls <see cref="Procedure"/>. Its failure is no error.</summary>
     public static void Restore(DbConnection connection, string schema)
     {
         try
