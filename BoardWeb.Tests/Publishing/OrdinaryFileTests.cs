@@ -38,7 +38,7 @@ public sealed class OrdinaryFileTests(MariaDbStage stage)
             Assert.Equal(("attachment", name), (disposition.DispositionType, disposition.FileNameStar!));
             Assert.Equal(bytes, await answer.Content.ReadAsByteArrayAsync());
             Assert.Null(Usual.WhyNot(name, Usual.Guess(name), bytes.Length));
-            Assert.Equal(name, FileRules.Name(name, FileTerms.Usual.Check(name, bytes, bytes.Length, isUpgraded: true).Kind!));
+            Assert.Equal(name, FileRules.Name(name, FileTerms.Usual.Check(name, bytes, bytes.Length).Kind!));
         }
     }
 

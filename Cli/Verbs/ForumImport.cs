@@ -91,14 +91,13 @@ internal sealed class ForumImport
         if (parse.GetValue(_closed) && FirstGiven(parse, _open, _reopen) is { } opening)
             throw new UsageException($"--closed and {opening} contradict each other. Leave one out.");
         using var board = new BoardClient(url, token);
-        await ForumMove.CheckAsync(board, cancel);
+        var terms = await board.FileStoreAsync(cancel); // first, so that a wrong token shows before a large dump is read
         using var dump = await OpenAsync(parse, path, cancel);
         var options = new MoveOptions
         {
             OpenFile = dump.Files.Open,
-            FileTerms = await board.FileStoreAsync(cancel),
+            FileTerms = terms,
             IsDryRun = dryRun,
-            IsUpgraded = await board.IsUpgradedAsync(cancel),
             Opening = (Opens(parse), parse.GetValue(_closed)) switch
             {
                 (true, _) => Opening.Now,

@@ -41,15 +41,15 @@ internal sealed partial class MailImport
     {
         var board = new DaemonClient(url, token) { IsBoard = true };
         var channels = await board.GetAsync("/api/v1/channels", cancel, Deadline);
-        var (isUpgraded, terms) = (await client.IsUpgradedAsync(cancel), await client.FileStoreAsync(cancel));
+        var terms = await client.FileStoreAsync(cancel);
         var found = channels["items"]?.AsArray().FirstOrDefault(c => c is not null && PresentBoard.SlugsOf(c).Contains(_slug));
         var audience = (string?)found?["audience"] ?? (_opens ? AudienceValues.Everybody : AudienceValues.Moderators);
         OpeningPage = audience == AudienceValues.Moderators ? $"{url.TrimEnd('/')}/c/{_slug}/settings" : null;
         if (found is not null)
         {
-            var imported = await ImportedAsync(client, url, cancel);
+            var imported = await ImportedAsync(client, cancel);
             var id = (Guid)found["id"]!;
-            return _source = new(_files, id, DateTimeOffset.UtcNow, imported) { IsUpgraded = isUpgraded, FileTerms = terms };
+            return _source = new(_files, id, DateTimeOffset.UtcNow, imported) { FileTerms = terms };
         }
         var wanted = new JsonObject
         {
@@ -58,7 +58,7 @@ internal sealed partial class MailImport
             ["audience"] = audience,
         };
         var channel = dry ? Guid.CreateVersion7() : (Guid)(await board.PostAsync("/api/v1/channels", wanted, cancel))["id"]!;
-        return _source = new(_files, channel, DateTimeOffset.UtcNow) { IsUpgraded = isUpgraded, FileTerms = terms };
+        return _source = new(_files, channel, DateTimeOffset.UtcNow) { FileTerms = terms };
     }
 
     public void Write(TextWriter output)
@@ -84,26 +84,18 @@ internal sealed partial class MailImport
         return json;
     }
 
-    private async Task<Dictionary<Guid, ImportedPost>> ImportedAsync(BoardClient board, string url, CancellationToken cancel)
+    private async Task<Dictionary<Guid, ImportedPost>> ImportedAsync(BoardClient board, CancellationToken cancel)
     {
         var posts = new Dictionary<Guid, ImportedPost>();
         for (var after = Guid.Empty.ToString(); after is not null; )
         {
-            var page = await board.FindAsync($"/api/v1/channels/{_slug}/imported-posts?after={after}", cancel);
-            if (
-                page is null
-                && (await board.FindAsync($"/api/v1/channels/{_slug}/topics?limit=1", cancel))?["items"] is JsonArray { Count: > 0 }
-            )
-                throw new UsageException(
-                    $"{url} runs an earlier release, which cannot tell which emails the channel '{_slug}' has already. "
-                        + "Upgrade all nodes first, or import into a new channel."
-                );
-            foreach (var post in page?["items"]?.AsArray() ?? [])
+            var page = await board.ReadAsync($"/api/v1/channels/{_slug}/imported-posts?after={after}", cancel);
+            foreach (var post in page["items"]!.AsArray())
             {
                 var id = (Guid)post!["id"]!;
                 posts[id] = new(id, (Guid)post["topic"]!, (Guid)post["author"]!, (int?)post["namedFiles"] ?? 0);
             }
-            after = (string?)page?["next"];
+            after = (string?)page["next"];
         }
         return posts;
     }

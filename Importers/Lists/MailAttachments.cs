@@ -16,13 +16,11 @@ namespace Connect.Importers.Lists;
 /// <param name="mail">The key of the email.</param>
 /// <param name="time">The time of the email, which the files get too.</param>
 /// <param name="author">The owner of the files.</param>
-/// <param name="isUpgraded">From <see cref="BoardClient.IsUpgradedAsync"/>.</param>
 /// <param name="item">Creates an object from its type, id and fields.</param>
 internal sealed class MailAttachments(
     string mail,
     DateTimeOffset time,
     Guid author,
-    bool isUpgraded,
     FileTerms terms,
     Func<string, Guid, Action<Utf8JsonWriter>, ArchiveItem> item
 )
@@ -52,7 +50,7 @@ internal sealed class MailAttachments(
         var number = _seen++;
         if (Kept == MaxKept || MailParts.IsSignature(part.ContentType) || BytesOf(part) is not { } bytes)
             return null;
-        var (kind, why) = terms.Check(part.FileName, bytes, bytes.Length, isUpgraded);
+        var (kind, why) = terms.Check(part.FileName, bytes, bytes.Length);
         if (kind is null)
         {
             // Other types are too frequent for a note each.

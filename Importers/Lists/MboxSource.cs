@@ -34,9 +34,6 @@ internal sealed class MboxSource(
 
     public long Position => Volatile.Read(ref _position);
 
-    /// <inheritdoc cref="BoardClient.IsUpgradedAsync"/>
-    public bool IsUpgraded { get; init; } = true;
-
     public FileTerms FileTerms { get; init; } = FileTerms.Usual;
 
     /// <summary>The number of emails that the channel had already.</summary>
@@ -128,7 +125,7 @@ internal sealed class MboxSource(
                 json.WriteString("title", MailHeaders.Title(list.WithoutTags(headers.Subject)));
             });
         }
-        var attachments = new MailAttachments(headers.Key, headers.Time, author, IsUpgraded, FileTerms, (type, id, fields) =>
+        var attachments = new MailAttachments(headers.Key, headers.Time, author, FileTerms, (type, id, fields) =>
             Item(mail, type, id, fields)
         );
         // Files come before their post. So one that names none has them all, and its pictures need not be encoded again.

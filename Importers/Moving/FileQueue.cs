@@ -112,7 +112,7 @@ internal sealed class FileQueue(MoveOptions options, StoredFiles? stored)
             var size = stream.Length;
             var bytes = new byte[size > FileRules.MaxBytes ? FileTerms.BeginningBytes : size];
             stream.ReadExactly(bytes);
-            var (kind, fault) = options.FileTerms.Check(file.Old.Name, bytes, size, options.IsUpgraded);
+            var (kind, fault) = options.FileTerms.Check(file.Old.Name, bytes, size);
             if (kind is { IsPicture: false } && file.IsAvatar)
                 return (null, "avatars that are not pictures");
             // The dry run of a repeated import needs the addresses of new files, to tell which posts change.

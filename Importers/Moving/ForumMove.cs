@@ -26,11 +26,6 @@ internal sealed class ForumMove(BoardClient board, IOldForum forum, MoveOptions 
     /// <inheritdoc cref="ForumSource.Posts"/>
     public (long Found, long Done) Posts => _source?.Posts ?? default;
 
-    /// <summary>Asks the board whether it can take a forum. Nothing is written.</summary>
-    /// <exception cref="UsageException">A node has an earlier release.</exception>
-    public static Task CheckAsync(BoardClient board, CancellationToken cancel) =>
-        PresentBoard.PageAsync<EarlierPage>(board, "earlier", Guid.Empty, null, cancel);
-
     /// <summary>Reads the forum and the board, and plans the import. Nothing is written.</summary>
     public async Task PrepareAsync(CancellationToken cancel)
     {

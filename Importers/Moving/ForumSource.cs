@@ -23,7 +23,7 @@ internal sealed class ForumSource
     {
         (_forum, _options, _tally, Ids) = (forum, options, tally, new(forum, known));
         _oldChannels = [.. forum.Channels().DistinctBy(c => c.Key)];
-        _topics = new(_oldChannels.Select(c => c.Key).ToHashSet(), Ids, topic => new(topic, options, Rights), tally);
+        _topics = new(_oldChannels.Select(c => c.Key).ToHashSet(), Ids, topic => new(topic, Rights), tally);
         _files = new(new(options, stored), _oldChannels, tally);
     }
 
@@ -81,7 +81,7 @@ internal sealed class ForumSource
             if (Ids.Topic(topic.Key) is not null && topic.Title.Length > BoardLimits.MaxTitle)
                 cutTitles++;
         }
-        var groups = new MovedGroups(_forum, Ids, board, _options, _tally);
+        var groups = new MovedGroups(_forum, Ids, board, _tally);
         var channels = new MovedChannels(_oldChannels, _topics.InChannels, Ids, people, groups, board, _options, _tally, Rights);
         _prepared = (people, groups, channels, new(Ids, people, channels, board, _options));
         _entry = MovedEntry.Of(_forum, _oldChannels, board, Rights, _tally);
@@ -124,11 +124,6 @@ internal sealed class ForumSource
             _tally.Warnings.Add(
                 $"NO FILES: none of the forum's attachments and avatars ({_files.Wanted:N0}) was found. Posts only name them. "
                     + "Name the folder of the forum with --files DIR. A later run can add them."
-            );
-        if (!_options.IsUpgraded)
-            _tally.Warnings.Add(
-                "A node has an earlier release. So staff-only posts get topics of their own, and groups' titles and moderators of "
-                    + "channels are left out. To add them, run `connect upgrade`, and import the dump again."
             );
         if ((_options.OldUrl ?? _forum.Address) is null)
             _tally.Warnings.Add(

@@ -25,9 +25,6 @@ internal sealed record MoveOptions
 
     public bool IsDryRun { get; init; }
 
-    /// <inheritdoc cref="BoardClient.IsUpgradedAsync"/>
-    public bool IsUpgraded { get; init; } = true;
-
     public Opening Opening { get; init; }
 
     /// <summary>Opens the channels that an earlier release has closed because single accounts lacked a right.</summary>

@@ -54,7 +54,7 @@ internal sealed class MovedChannels
                 $"The board will have more than {MaxListedChannels} channels. It lists only so many; the others open by their address."
             );
         Nest();
-        if (options is { IsUpgraded: true, WithoutStaff: false })
+        if (!options.WithoutStaff)
             ChooseModerators(people, groups, tally);
         Name(board, tally);
         tally.Channels.AddRange(

@@ -27,7 +27,7 @@ internal sealed partial class MovedGroups
     private readonly Dictionary<string, int> _names = [];
     private readonly Dictionary<Guid, string> _present;
 
-    public MovedGroups(IOldForum forum, ForumIds ids, PresentBoard board, MoveOptions options, MoveTally tally)
+    public MovedGroups(IOldForum forum, ForumIds ids, PresentBoard board, MoveTally tally)
     {
         _ids = ids;
         // The ids of an import are old, so its groups would take the names of the board's own.
@@ -48,7 +48,7 @@ internal sealed partial class MovedGroups
                     (OldKind.Group, group.Name, name, name == NameOf(group.Name) ? "not possible as a name here" : "the name is in use")
                 );
             HashSet<string> members = [.. group.Members.Where(key => ids.Account(key) is not null)];
-            var title = options.IsUpgraded ? OldText.Line(group.Title, MaxGroupTitle) : "";
+            var title = OldText.Line(group.Title, MaxGroupTitle);
             var listedFor = title.Length == 0 ? null : ListedFor(group);
             var visibility = group.IsHidden ? "group" : "members";
             _all.Add(

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.Importers.Transfer;
-using Connect.Node;
 using Connect.Node.Decisions;
 using Connect.Node.Moving;
 
@@ -23,22 +22,12 @@ internal sealed record PresentBoard(IReadOnlyList<(Guid Id, string Slug)> Channe
     public HashSet<Guid> Opened { get; init; } = [];
 
     /// <summary>A page of a list for the import of a forum.</summary>
-    /// <exception cref="UsageException">A node has an earlier release.</exception>
     public static async Task<T> PageAsync<T>(BoardClient board, string list, Guid forum, string? after, CancellationToken cancel)
     {
-        const string Advice = "A forum can be imported when all nodes have this release. Run `connect upgrade` first.";
         var path = $"/api/v1/import/{list}?forum={forum}{(after is null ? "" : $"&after={Uri.EscapeDataString(after)}")}";
-        try
-        {
-            return (await board.FindAsync(path, cancel) ?? throw new UsageException(Advice)).Deserialize<T>(ForumChange.Json)!;
-        }
-        catch (DaemonRefusedException e) when (e.Status is 405 or 409)
-        {
-            throw new UsageException(Advice);
-        }
+        return (await board.ReadAsync(path, cancel)).Deserialize<T>(ForumChange.Json)!;
     }
 
-    /// <inheritdoc cref="PageAsync" path="/exception"/>
     public static async Task<PresentBoard> ReadAsync(BoardClient board, Guid forum, CancellationToken cancel)
     {
         List<PresentPage> pages = [];
@@ -67,9 +56,9 @@ internal sealed record PresentBoard(IReadOnlyList<(Guid Id, string Slug)> Channe
             [.. (await board.FindAsync($"/api/v1/{path}", cancel))?["items"]?.AsArray().OfType<JsonNode>() ?? []];
     }
 
-    /// <summary>The slug of a channel from the API, and then its former ones. Earlier releases send none of these.</summary>
+    /// <summary>The slug of a channel from the API, and then its former ones.</summary>
     public static IEnumerable<string> SlugsOf(JsonNode channel) =>
-        [(string)channel["slug"]!, .. channel["formerSlugs"]?.AsArray().Select(slug => (string)slug!) ?? []];
+        [(string)channel["slug"]!, .. channel["formerSlugs"]!.AsArray().Select(slug => (string)slug!)];
 
     private static bool IsAsNew(JsonNode channel) =>
         ((string?)channel["slug"], (string?)channel["title"], (string?)channel["description"]) is (FirstSlug, FirstTitle, "")

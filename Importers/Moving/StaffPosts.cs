@@ -15,10 +15,10 @@ internal enum PostForm
     Apart,
 }
 
-/// <summary>Decides what the staff-only posts of one topic become. They are notes, unless one would begin the topic, the board has no
-/// notes, or the second topic that an earlier import made for them is still needed.</summary>
+/// <summary>Decides what the staff-only posts of one topic become. They are notes, unless one would begin the topic, or the
+/// second topic that an earlier import made for them is still needed.</summary>
 /// <param name="stored">Null for a first import.</param>
-internal sealed class StaffPosts(OldTopic topic, MoveOptions options, StoredRights? stored)
+internal sealed class StaffPosts(OldTopic topic, StoredRights? stored)
 {
     private bool? _areNotes;
 
@@ -26,7 +26,7 @@ internal sealed class StaffPosts(OldTopic topic, MoveOptions options, StoredRigh
     public PostForm FormOf(OldPost post)
     {
         if (post.State is OldState.Visible or OldState.StaffOnly)
-            _areNotes ??= post.State == OldState.Visible && options.IsUpgraded && stored?.KeepsStaffTopic(topic.Key) != true;
+            _areNotes ??= post.State == OldState.Visible && stored?.KeepsStaffTopic(topic.Key) != true;
         if (post.State != OldState.StaffOnly)
             return PostForm.Plain;
         if (_areNotes == true)

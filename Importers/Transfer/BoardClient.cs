@@ -3,7 +3,6 @@ using System.Net.Http.Headers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.Node;
-using Connect.Node.Files;
 
 namespace Connect.Importers.Transfer;
 
@@ -53,24 +52,19 @@ internal sealed class BoardClient(string url, string token) : IDisposable
     /// <summary>It asks only once.</summary>
     public async Task<FileTerms> FileStoreAsync(CancellationToken cancel)
     {
-        try
+        if (_fileStore is null)
         {
-            if (_fileStore is null)
-            {
-                var (answer, _) = await CheckImportAsync("\n"u8.ToArray(), cancel);
-                var endings = answer["fileEndings"].Deserialize<List<string>>() ?? [];
-                _fileStore = new((string?)answer["fileStore"] == "s3", (long?)answer["maxFileBytes"] ?? FileRules.MaxBytes, endings);
-            }
+            var (answer, _) = await CheckImportAsync("\n"u8.ToArray(), cancel);
+            var endings = answer["fileEndings"].Deserialize<List<string>>()!;
+            _fileStore = new((string?)answer["fileStore"] == "s3", (long)answer["maxFileBytes"]!, endings);
         }
-        catch (DaemonRefusedException)
-        {
-            // Earlier releases do not know the request.
-        }
-        return _fileStore ??= new(false, FileRules.MaxBytes, []);
+        return _fileStore;
     }
 
-    /// <summary>False if the board refuses the files for which <see cref="FileKind.NeedsUpgrade"/> is true.</summary>
-    public async Task<bool> IsUpgradedAsync(CancellationToken cancel) => (await FileStoreAsync(cancel)).MaxBytes > FileRules.MaxBytes;
+    /// <summary>Reads from the API.</summary>
+    /// <inheritdoc cref="ImportAsync"/>
+    public async Task<JsonNode> ReadAsync(string path, CancellationToken cancel) =>
+        await FindAsync(path, cancel) ?? throw new DaemonRefusedException(url, path, (int)HttpStatusCode.NotFound, "", isBoard: true);
 
     /// <summary>Reads from the API; null if the answer is 404.</summary>
     /// <inheritdoc cref="ImportAsync"/>

@@ -16,21 +16,19 @@ internal sealed record FileTerms(bool IsBucket, long MaxBytes, IReadOnlyList<str
     public static readonly FileTerms Usual = new(false, FileRules.MaxDatabaseBytes, []);
 
     /// <param name="bytes">The content, or its first <see cref="BeginningBytes"/>.</param>
-    /// <param name="isUpgraded">From <see cref="BoardClient.IsUpgradedAsync"/>.</param>
     /// <returns>The type of a file, or in a few words why the board does not take it.</returns>
-    public (FileKind? Kind, string? Fault) Check(string? name, ReadOnlySpan<byte> bytes, long size, bool isUpgraded)
+    public (FileKind? Kind, string? Fault) Check(string? name, ReadOnlySpan<byte> bytes, long size)
     {
         if (size == 0)
             return (null, "empty");
         var kind = bytes.Length < size ? FileKind.OfBeginning(bytes) : FileKind.Of(bytes);
-        if (isUpgraded && OrdinaryFile.Is(name, kind, bytes))
+        if (OrdinaryFile.Is(name, kind, bytes))
             kind = FileKind.Other;
         if (kind is null && Endings.Contains(Path.GetExtension(name ?? "").TrimStart('.'), StringComparer.OrdinalIgnoreCase))
             kind = FileKind.Other;
         return kind switch
         {
             null => (null, OtherType),
-            _ when !isUpgraded && kind.NeedsUpgrade(size) => (null, "video, sound and files above 4 MiB need all nodes upgraded"),
             _ when size > (kind.IsPicture ? FileRules.MaxPictureBytes : MaxBytes) => (null, "too large"),
             _ => (kind, null),
         };

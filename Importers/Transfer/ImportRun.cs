@@ -9,7 +9,7 @@ namespace Connect.Importers.Transfer;
 /// </summary>
 internal sealed class ImportRun(BoardClient board)
 {
-    /// <summary>The number of objects in a batch that all releases accept, and that boards accept which can import forums.</summary>
+    /// <summary>The usual number of objects in a batch, and that for forums.</summary>
     public const int BatchItems = 200,
         LargeBatchItems = 1000;
 

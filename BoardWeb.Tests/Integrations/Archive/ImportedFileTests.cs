@@ -56,7 +56,7 @@ public sealed class ImportedFileTests(MariaDbStage stage)
             [0, 0, 0, 12, .. "ftypisom"u8, 0, 0, 0, 13, .. Encoding.ASCII.GetBytes(box), 0, 0, 0, 0, .. "mdat"u8];
         var (id, sent) = (Guid.CreateVersion7(), Video("udta+48.8"));
         Array.Resize(ref sent, FileRules.MaxBytes + 1);
-        Assert.Equal(FileKind.Mp4, FileTerms.Usual.Check("Clip.MP4", sent, sent.Length, isUpgraded: true).Kind);
+        Assert.Equal(FileKind.Mp4, FileTerms.Usual.Check("Clip.MP4", sent, sent.Length).Kind);
 
         var file = ImportedFile.Of(id, id, "Clip.MP4", OriginalFile.Of(FileKind.Mp4, sent), null).File!;
 

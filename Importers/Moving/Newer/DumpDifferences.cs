@@ -64,9 +64,6 @@ internal sealed class DumpDifferences(ForumLedger ledger, EarlierImports earlier
     /// <summary>The ids of the choices of the latest open poll. Its votes follow it.</summary>
     private List<string>? _choices;
 
-    /// <summary>False while a node would show a <see cref="ConvertedText"/> as an edit.</summary>
-    public bool IsUpgraded { get; init; } = true;
-
     /// <summary>True for a text with a link that this run changes. It does not count as edited.</summary>
     public required Func<string, bool> IsRelinked { get; init; }
 
@@ -100,10 +97,7 @@ internal sealed class DumpDifferences(ForumLedger ledger, EarlierImports earlier
                 continue;
             if (change.Change.Text is null && !TextChange.AreAlike(text.Source, text.Edit.Source))
                 counts.Add(ChangeCounts.Of(text.Kind, "converted again"), "their files were not found; import again with --files");
-            if (change.Change.IsConversion && !IsUpgraded)
-                counts.Add(change.What, "upgrade all nodes, then import again");
-            else
-                this[ChangeStep.Content].Add(change);
+            this[ChangeStep.Content].Add(change);
         }
         foreach (var fact in earlier.Facts.Values.Where(IsGone))
             Add(

@@ -102,7 +102,6 @@ internal sealed class DumpImport
         }
         using var differences = new DumpDifferences(_ledger, _earlier, _survey.Withheld, _counts)
         {
-            IsUpgraded = _options.IsUpgraded,
             IsRelinked = text =>
                 _survey.LinksToNewNote(text) || (source.Reopened.Count > 0 && text.Contains("/c/", StringComparison.Ordinal)),
         };

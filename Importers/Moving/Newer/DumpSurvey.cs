@@ -59,7 +59,7 @@ internal sealed partial class DumpSurvey(IOldForum forum, ForumLedger ledger, Ea
             cancel.ThrowIfCancellationRequested();
             var (own, staff) = (TopicOf(topic, topic.Key), TopicOf(topic, topic.Key + ForumIds.OfStaff));
             Rights.Look(topic, options);
-            var forms = new StaffPosts(topic, options, Rights);
+            var forms = new StaffPosts(topic, Rights);
             foreach (var post in topic.Posts)
             {
                 Latest = post.Time > Latest && post.Time <= options.Now ? post.Time : Latest;

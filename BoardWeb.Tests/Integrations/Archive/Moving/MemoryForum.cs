@@ -71,7 +71,6 @@ internal sealed class MemoryForum : IOldForum
     public async Task<ForumMove> ImportAsync(NewBoard board, MoveOptions? options = null)
     {
         using var client = new BoardClient(board.Node.Url, board.Token);
-        await ForumMove.CheckAsync(client, CancellationToken.None);
         var move = new ForumMove(client, this, options ?? Options);
         await move.PrepareAsync(CancellationToken.None);
         await move.RunAsync(CancellationToken.None);

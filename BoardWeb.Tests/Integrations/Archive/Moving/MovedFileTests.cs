@@ -81,7 +81,7 @@ public sealed class MovedFileTests
     public void The_store_limits_the_size_of_a_video(long size, bool isBucket, string? fault)
     {
         var terms = isBucket ? new FileTerms(true, FileRules.MaxBucketBytes, []) : FileTerms.Usual;
-        Assert.Equal(fault, terms.Check("launch.mp4", Video(100), size, isUpgraded: true).Fault);
+        Assert.Equal(fault, terms.Check("launch.mp4", Video(100), size).Fault);
     }
 
     [Fact]
@@ -196,8 +196,6 @@ public sealed class MovedFileTests
         await board.SqlAsync(c => c.Execute("UPDATE old_forum SET fingerprint = fingerprint | 1 WHERE fingerprint <> 0"));
         (await admin.PutAsJsonAsync($"/api/v1/posts/{ids.Post("2")}", new { body = "by hand", reason = "Typo" })).EnsureSuccessStatusCode();
         forum.Topics[0] = forum.Topics[0] with { Posts = [Post(1, "Ann", "better"), Post(2, "Ann", "better too")] };
-        var early = await forum.ImportAsync(board, forum.Options with { IsUpgraded = false });
-        Assert.Equal([new ChangeCount("posts converted again", 2, "upgrade all nodes, then import again")], early.Changes!);
         Assert.Equal(
             [new ChangeCount("posts converted again", 1, null), new ChangeCount("posts converted again", 1, "changed on this board")],
             (await forum.ImportAsync(board)).Changes!

@@ -69,17 +69,15 @@ public sealed class MovedPostTests
         );
     }
 
-    [Theory]
-    [InlineData(true, "![song.ogg](/f/")]
-    [InlineData(false, @"\[attachment: song.ogg\]")]
-    public void Sound_is_only_named_until_all_nodes_are_upgraded(bool isUpgraded, string text)
+    [Fact]
+    public void Sound_is_kept_and_played()
     {
         var forum = With();
         OldFile[] files = [forum.File("song.ogg", "OggS\0\0"u8.ToArray())];
         forum.Topics[0] = forum.Topics[0] with { Posts = [Post(1, "Ann", "") with { Files = files }] };
-        var (objects, _, _) = forum.Convert(forum.Options with { IsUpgraded = isUpgraded });
-        Assert.StartsWith(text, (string)objects.Single(o => o.Type == "post").Fields["body"]!, StringComparison.Ordinal);
-        Assert.Equal(isUpgraded, objects.Exists(o => o.Type == "file"));
+        var (objects, _, _) = forum.Convert(forum.Options);
+        Assert.StartsWith("![song.ogg](/f/", (string)objects.Single(o => o.Type == "post").Fields["body"]!, StringComparison.Ordinal);
+        Assert.Contains(objects, o => o.Type == "file");
     }
 
     [Fact]

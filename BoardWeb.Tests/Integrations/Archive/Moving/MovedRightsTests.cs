@@ -115,16 +115,14 @@ public sealed class MovedRightsTests
         Assert.Single(objects, item => item.Type is "topic" or "accepted-answer");
     }
 
-    [Theory]
-    [InlineData(true, nameof(OldState.Deleted))]
-    [InlineData(false, nameof(OldState.Visible))]
-    public void A_note_begins_no_topic_and_needs_a_board_that_has_notes(bool isUpgraded, string first)
+    [Fact]
+    public void A_note_begins_no_topic()
     {
         OldPost[] posts =
         [
             Post(1, "Ben", "Question") with
             {
-                State = Enum.Parse<OldState>(first),
+                State = OldState.Deleted,
             },
             Post(2, "Ann", "Note") with
             {
@@ -134,11 +132,10 @@ public sealed class MovedRightsTests
         ];
         _forum.Channels.Add(new("1", "Quay", Everybody));
         _forum.Topics.Add(Topic("1", "1", "Tea", posts));
-        var (objects, tally, _) = _forum.Convert(new() { IsUpgraded = isUpgraded });
+        var (objects, _, _) = _forum.Convert(new());
 
         Assert.Equal(["moderators"], ValuesOf(objects, "topic-audience"));
         Assert.Empty(ValuesOf(objects, DecisionProperty.Review));
-        Assert.Equal(!isUpgraded, tally.Warnings.Exists(warning => warning.Contains("connect upgrade", StringComparison.Ordinal)));
     }
 
     private static List<string> ValuesOf(List<MovedObject> objects, string property) =>

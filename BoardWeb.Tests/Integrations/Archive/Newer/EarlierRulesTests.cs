@@ -72,10 +72,14 @@ public sealed class EarlierRulesTests
         var forum = Harbour();
         var ids = forum.Convert().Ids;
 
-        // With these options, the import writes what earlier releases wrote.
-        var earlier = forum.Options with { IsUpgraded = false };
-        await ImportAsync(forum, board, earlier);
-        var used = forum.Convert(earlier).Ids.Topic($"2{ForumIds.OfStaff}");
+        // This forum gets the rows that earlier releases wrote. Notes that come first get topics of their own.
+        var earlier = Harbour();
+        earlier.Groups[0] = earlier.Groups[0] with { Title = "" };
+        earlier.Channels[0] = new("1", "Quay", Everybody);
+        earlier.Topics.Clear();
+        earlier.Topics.AddRange(forum.Topics.Select(t => t with { Posts = [.. t.Posts.OrderBy(p => p.State != OldState.StaffOnly)] }));
+        await ImportAsync(earlier, board, earlier.Options);
+        var used = earlier.Convert().Ids.Topic($"2{ForumIds.OfStaff}");
         (await admin.PostAsJsonAsync($"/api/v1/topics/{used}/posts", new { body = "Still needed" })).EnsureSuccessStatusCode();
         await board.Node.StepAsync();
 
