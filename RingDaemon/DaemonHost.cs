@@ -23,7 +23,6 @@ using Connect.RingDaemon.LoadBalancing.Elb;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Replication.Acknowledgement;
-using Connect.RingDaemon.Replication.Tables;
 using Connect.RingDaemon.Ring;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -347,10 +346,7 @@ public static class DaemonHost
             .AddSingleton(p => new Checksum(p.GetRequiredService<Replicas>().Alive, settings.Clock));
         services.AddSingleton(p => new Distance(p.GetRequiredService<Replicas>().Alive, settings.Clock));
         services
-            .AddSingleton(p => new TableRows(tables, settings)
-            {
-                Version = p.GetRequiredService<RowsVersion>(),
-            })
+            .AddSingleton(p => new TableRows(tables, settings) { Version = p.GetRequiredService<RowsVersion>() })
             .AddSingleton<MissingRowCopy>()
             .AddSingleton<Repair>()
             .AddSingleton<ConflictResolver>();

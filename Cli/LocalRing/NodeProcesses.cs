@@ -89,12 +89,9 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
             throw new LocalRingException($"The ring could not be created on {first.Name}:\n{fault}");
     }
 
-    /// <summary>The daemon of a release without the script does not know that it must let the binary logs expire.</summary>
     private string[] ServerCommand(NodeFolder place)
     {
         var call = binaries.Start(place.OptionFile);
-        string[] server = [call.Executable, .. call.Arguments];
-        var hasScript = place.Release is null || File.Exists(Path.Combine(folder.Release(place.Release), "config/start-database"));
-        return hasScript ? ServerPrograms.OfNode(place.Data, server) : server;
+        return ServerPrograms.OfNode(place.Data, [call.Executable, .. call.Arguments]);
     }
 }

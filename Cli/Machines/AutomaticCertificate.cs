@@ -5,8 +5,7 @@ using Connect.Node.Settings;
 
 namespace Connect.Cli.Machines;
 
-/// <summary>This machine's copy of the certificate that the ring gets by itself. It is remembered like an operator's files, so an older
-/// release can use it too.</summary>
+/// <summary>This machine's copy of the certificate that the ring gets by itself. It is remembered like an operator's files.</summary>
 internal static class AutomaticCertificate
 {
     public static PublicCertificate Files => new(Installation.SettingsFolder + "/acme.crt", Installation.SettingsFolder + "/acme.key");

@@ -57,8 +57,8 @@ internal static class BalancerUpdate
         await Services.ReloadIfOutdatedAsync(Installation.BalancerService, cancel);
     }
 
-    /// <summary>Saves the members of a running HAProxy for its reload. The daemon does this too, but it is stopped during an upgrade, and
-    /// that of an earlier release saves none.</summary>
+    /// <summary>Saves the members of a running HAProxy for its reload. The daemon does this too, but it is stopped during an
+    /// upgrade.</summary>
     public static async Task KeepMembersAsync(MachineChanges changes)
     {
         if (changes.IsDryRun)

@@ -2,7 +2,6 @@ using Connect.Importers.Forums;
 using Connect.Importers.Moving.Newer;
 using Connect.Importers.Transfer;
 using Connect.Node;
-using Connect.Node.Moving;
 
 namespace Connect.Importers.Moving;
 

@@ -6,7 +6,7 @@ namespace Connect.Node.Ring;
 /// <param name="Position">A position of this node's server that includes the write.</param>
 /// <param name="Level"><c>local</c>, <c>one</c>, <c>zone</c> or <c>all</c>.</param>
 /// <param name="Rows">The rows that a copy must have: one of each transaction.</param>
-/// <param name="OtherZone">Turns <c>one</c> into <c>zone</c>. Boards of 0.1.3173 ask in this way.</param>
+/// <param name="OtherZone">Turns <c>one</c> into <c>zone</c>.</param>
 public sealed record AckCall(
     string Position,
     string Level,

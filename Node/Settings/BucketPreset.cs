@@ -4,7 +4,7 @@ namespace Connect.Node.Settings;
 public sealed record BucketLimits(long MaxObject, int MinPiece, int MaxPieces);
 
 /// <summary>What a provider documents about its buckets (docs/use/files.md#providers). A preset only fills in the endpoint and the region.
-/// It is not stored, so earlier releases read the result.</summary>
+/// It is not stored.</summary>
 /// <param name="Endpoint">It can have one blank in capitals. Empty for Amazon S3.</param>
 /// <param name="Region">Empty if each bucket has its own.</param>
 /// <param name="Rights">What the key needs, in the provider's terms.</param>

@@ -72,7 +72,7 @@ public sealed class NodeClock : TimeProvider
     }
 
     /// <summary>Takes the time of this node's daemon.</summary>
-    /// <param name="reported">Null from a release that always uses the machine's clock.</param>
+    /// <param name="reported">Null if it is not known. The machine's clock is used then.</param>
     /// <param name="asked">A timestamp of this clock from before the question.</param>
     /// <returns>How far the time was moved.</returns>
     public TimeSpan Follow(DateTimeOffset? reported, long asked)

@@ -64,7 +64,7 @@ public sealed class TwoBoardsTests : IDisposable
             Assert.Contains($"keep-board {old.Ring}", board.Status.Problems[0].Fix, StringComparison.Ordinal)
         );
         Assert.Null(ServiceRules.WholeRing([old.Status]));
-        Assert.Equal("true", old.Settings.Current.ValuesOf(RingSettings.Silent)[RingSettings.OnlyValue]); // for earlier releases
+        Assert.Equal("true", old.Settings.Current.ValuesOf(RingSettings.Silent)[RingSettings.OnlyValue]);
         var refusal = Assert.Throws<SettingsException>(() =>
             RingSettingsEdit.Apply(old.Settings.Current, new(null, ["silent"]), "n1", _time.GetUtcNow())
         );

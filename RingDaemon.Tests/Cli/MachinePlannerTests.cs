@@ -47,7 +47,7 @@ public sealed class MachinePlannerTests : IDisposable
     public async Task The_public_URL_of_the_ring_is_the_default_of_later_starts()
     {
         const string OfRing = "http://board.example";
-        Assert.Equal(OfRing, (await StartAsync(Announced, new("n2", "connect", OfRing, default, null))).Web.PublicUrl);
+        Assert.Equal(OfRing, (await StartAsync(Announced, new("n2", "connect", OfRing, default, null, 3306))).Web.PublicUrl);
         Assert.Equal(OfRing, (await StartAsync(Announced)).Web.PublicUrl);
         Assert.Equal("http://other.example", (await StartAsync(Announced with { PublicUrl = new("http://other.example") })).Web.PublicUrl);
         Assert.Equal(OfRing, (await StartAsync(Announced)).Web.PublicUrl);

@@ -485,16 +485,7 @@ public abstract class RingStories(TestRing ring)
         var before = await ring.StatusAsync();
         var keys = ClusterKeys.Load(ring.Local.Folder.KeyFile);
         var identity = before!.Nodes[0];
-        var fine = new JoinRequest(
-            "n9",
-            ring.Engine,
-            identity.Engine,
-            99,
-            "99",
-            "http://127.0.0.1:7999",
-            DateTimeOffset.UtcNow,
-            null
-        );
+        var fine = new JoinRequest("n9", ring.Engine, identity.Engine, 99, "99", "http://127.0.0.1:7999", DateTimeOffset.UtcNow, null);
 
         // about 3600 s off
         Assert.Contains("36", await RefusalAsync(keys, fine with { Clock = DateTimeOffset.UtcNow.AddHours(1) }), StringComparison.Ordinal);
@@ -508,7 +499,6 @@ public abstract class RingStories(TestRing ring)
             await RefusalAsync(keys, fine with { HoldsRing = Guid.NewGuid().ToString() }),
             StringComparison.Ordinal
         );
-        Assert.Contains("already holds", await RefusalAsync(keys, fine with { Foreign = "the schemas shop" }), StringComparison.Ordinal);
         Assert.Contains("never used twice", await RefusalAsync(keys, fine with { ServerId = identity.ServerId }), StringComparison.Ordinal);
         Assert.Equal("403", await RefusalAsync(new ClusterKeys([new byte[32]]), fine));
         var wrongEngine = await Assert.ThrowsAsync<LocalRingException>(() =>

@@ -596,10 +596,7 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
             TimeProvider.System,
             NullLogger<LoadBalancerStarter>.Instance
         );
-        var updater = new LoadBalancerUpdater(_runtime, starter, _browser, "n2", NullLogger<LoadBalancerUpdater>.Instance)
-        {
-            Zone = zone,
-        };
+        var updater = new LoadBalancerUpdater(_runtime, starter, _browser, "n2", NullLogger<LoadBalancerUpdater>.Instance) { Zone = zone };
         var facts = _boards.Select(board =>
             SimulatedNode.FactsOf(board.Name) with
             {

@@ -89,7 +89,7 @@ public sealed class MemberCertificateTests(TestServers servers) : IDisposable
         await SeeAsync();
         await AcceptsAsync(server, certified: true, plain: false);
 
-        // A member was installed again, with an earlier release. Then it is upgraded.
+        // A member was installed again, without a certificate. Then it gets one.
         await check.AdmitAsync(Here, hasCertificate: false, Cancel);
         await SeeAsync(Member("n2", Here, hasCertificate: true, Liveness.Unreachable));
         await AcceptsAsync(server, certified: true, plain: true);

@@ -74,7 +74,7 @@ public sealed class MemberAddressCheck(NodeSettings settings, IMembership member
         MemberFacts[] members = [.. view.Members.Where(m => m.Liveness != Liveness.Left).Select(m => m.Facts)];
         foreach (var (host, newcomer) in _newcomers)
         {
-            // A machine that was installed again, with an earlier release, is not yet the member that had its address.
+            // A machine that was installed again, without a certificate, is not yet the member that had its address.
             var isMember = members.Any(m => HostsOf(m).Contains(host) && (newcomer.HasCertificate || !m.HasCertificate));
             if (isMember || settings.Clock.GetElapsedTime(newcomer.Accepted) > OwnData.CopyTimeout)
                 _newcomers.TryRemove(host, out _);

@@ -22,8 +22,7 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     private readonly IDialect _dialect = Dialect.Of(settings.Database.Engine);
-
-    public RowColumns Columns { get; init; } = new();
+    private readonly RowColumns _columns = new();
 
     /// <remarks>Null if the account has lost the right to read them.</remarks>
     public Task<ModificationCounters?> CountersAsync(CancellationToken cancel, string? table = null) =>
@@ -93,7 +92,9 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
                 connection
                     .Query<(string Prefix, long Rows, ulong Digest)>(
                         $"""
-                        SELECT {Digits(digits)} AS p, COUNT(*), {DigestOf(Columns.Read(connection, settings.Database.Schema, table).Digest)}
+                        SELECT {Digits(digits)} AS p, COUNT(*), {DigestOf(
+                            _columns.Read(connection, settings.Database.Schema, table).Digest
+                        )}
                         FROM {TableRows.Quoted(settings, table)} WHERE id BETWEEN @first AND @last GROUP BY p ORDER BY p
                         """,
                         new { first = KeyPrefix.Bytes(first), last = KeyPrefix.Bytes(last) }
@@ -108,7 +109,7 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
         database.RunAsync<Dictionary<string, List<PrefixDigest>>>(
             connection =>
             {
-                var rows = Columns.Read(connection, settings.Database.Schema, tables).ToDictionary(t => t.Table, t => t.Digest);
+                var rows = _columns.Read(connection, settings.Database.Schema, tables).ToDictionary(t => t.Table, t => t.Digest);
                 if (rows.Count == 0)
                     return [];
                 var queries = rows.Select(row =>

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Connect.Node.Database;
 using Dapper;
 
 namespace Connect.RingDaemon.Replication;

@@ -4,8 +4,8 @@ using Connect.RingDaemon.Audit;
 
 namespace Connect.RingDaemon.Daemon;
 
-/// <summary>Makes the ring obey a <see cref="Succession"/>. A replaced board also gets the setting <c>silent</c>, which nodes of earlier
-/// releases know, and which keeps <c>upgrade</c> from going back to one that does not. Thread-safe.</summary>
+/// <summary>Makes the ring obey a <see cref="Succession"/>. A replaced board also gets the setting <c>silent</c>.
+/// Thread-safe.</summary>
 public sealed class TakeoverCommands(RingSettingsKeeper keeper, IAudit audit, TimeProvider time)
 {
     private readonly Lock _gate = new();
