@@ -72,16 +72,19 @@ public sealed class EarlierRulesTests
         var forum = Harbour();
         var ids = forum.Convert().Ids;
 
-        // This forum gets the rows that earlier releases wrote. Notes that come first get topics of their own.
-        var earlier = Harbour();
-        earlier.Groups[0] = earlier.Groups[0] with { Title = "" };
-        earlier.Channels[0] = new("1", "Quay", Everybody);
-        earlier.Topics.Clear();
-        earlier.Topics.AddRange(forum.Topics.Select(t => t with { Posts = [.. t.Posts.OrderBy(p => p.State != OldState.StaffOnly)] }));
-        await ImportAsync(earlier, board, earlier.Options);
-        var used = earlier.Convert().Ids.Topic($"2{ForumIds.OfStaff}");
+        // These two imports write what earlier releases wrote: no title, no moderators, and topics of their own for the notes.
+        var (crew, quay, topics) = (forum.Groups[0], forum.Channels[0], forum.Topics.ToList());
+        forum.Groups[0] = crew with { Title = "" };
+        forum.Channels[0] = new("1", "Quay", Everybody);
+        foreach (var (i, topic) in topics.Take(2).Index())
+            forum.Topics[i] = topic with { Posts = [topic.Posts.First() with { State = OldState.Deleted }, .. topic.Posts.Skip(1)] };
+        await ImportAsync(forum, board, forum.Options);
+        var used = forum.Convert().Ids.Topic($"2{ForumIds.OfStaff}");
         (await admin.PostAsJsonAsync($"/api/v1/topics/{used}/posts", new { body = "Still needed" })).EnsureSuccessStatusCode();
         await board.Node.StepAsync();
+        (forum.Topics[0], forum.Topics[1]) = (topics[0], topics[1]);
+        await ImportAsync(forum, board, new());
+        (forum.Groups[0], forum.Channels[0]) = (crew, quay);
 
         // Without the folder of files, the note would lose its file.
         var withoutFiles = await ImportAsync(forum, board, new());
