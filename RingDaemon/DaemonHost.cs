@@ -22,7 +22,6 @@ using Connect.RingDaemon.LoadBalancing.Elb;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Replication.Acknowledgement;
-using Connect.RingDaemon.Replication.Tables;
 using Connect.RingDaemon.Ring;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -207,7 +206,6 @@ public static class DaemonHost
                 p.GetRequiredService<LoadBalancerStarter>(),
                 p.GetRequiredService<HttpClient>(),
                 settings.Name,
-                () => p.GetRequiredService<ClockCheck>().IsWrong,
                 p.GetRequiredService<ILogger<LoadBalancerUpdater>>()
             )
             {
@@ -314,9 +312,8 @@ public static class DaemonHost
             .AddSingleton<IRangeReader>(p =>
             {
                 tables.Refused = p.GetRequiredService<CorruptionWatch>().Failed;
-                return new RangeReader(tables, settings) { Columns = p.GetRequiredService<RowColumns>() };
+                return new RangeReader(tables, settings);
             })
-            .AddSingleton(new RowColumns())
             .AddSingleton<TableDigests>()
             .AddSingleton<RowReader>();
         // Use a separate connection, so that it does not wait while tables are read.
@@ -346,11 +343,7 @@ public static class DaemonHost
             .AddSingleton(p => new Checksum(p.GetRequiredService<Replicas>().Alive, settings.Clock));
         services.AddSingleton(p => new Distance(p.GetRequiredService<Replicas>().Alive, settings.Clock));
         services
-            .AddSingleton(p => new TableRows(tables, settings)
-            {
-                Version = p.GetRequiredService<RowsVersion>(),
-                Columns = p.GetRequiredService<RowColumns>(),
-            })
+            .AddSingleton(p => new TableRows(tables, settings) { Version = p.GetRequiredService<RowsVersion>() })
             .AddSingleton<MissingRowCopy>()
             .AddSingleton<Repair>()
             .AddSingleton<ConflictResolver>();

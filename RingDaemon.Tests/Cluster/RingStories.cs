@@ -486,7 +486,7 @@ public abstract class RingStories(TestRing ring)
         var before = await ring.StatusAsync();
         var keys = ClusterKeys.Load(ring.Local.Folder.KeyFile);
         var identity = before!.Nodes[0];
-        var fine = new JoinRequest("n9", ring.Engine, identity.Engine, 99, "99", "http://127.0.0.1:7999", DateTimeOffset.UtcNow, null, null)
+        var fine = new JoinRequest("n9", ring.Engine, identity.Engine, 99, "99", "http://127.0.0.1:7999", DateTimeOffset.UtcNow, null)
         {
             SchemaStep = BoardSchema.Steps.Count,
         };
@@ -503,7 +503,6 @@ public abstract class RingStories(TestRing ring)
             await RefusalAsync(keys, fine with { HoldsRing = Guid.NewGuid().ToString() }),
             StringComparison.Ordinal
         );
-        Assert.Contains("already holds", await RefusalAsync(keys, fine with { Foreign = "the schemas shop" }), StringComparison.Ordinal);
         Assert.Contains("never used twice", await RefusalAsync(keys, fine with { ServerId = identity.ServerId }), StringComparison.Ordinal);
         await Eventually.IsTrueAsync(async () =>
             (await RefusalAsync(keys, fine with { SchemaStep = 0, ServerId = identity.ServerId })).Contains(

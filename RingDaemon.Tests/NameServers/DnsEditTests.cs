@@ -1,6 +1,4 @@
 using Connect.Node.Settings;
-using Connect.Node.Tables;
-using Connect.RingDaemon.Api;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Tests.Local;
 

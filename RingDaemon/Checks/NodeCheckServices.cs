@@ -102,8 +102,6 @@ internal static class NodeCheckServices
     {
         Database NewConnection() => ConnectionTo(settings, accounts);
         var server = NewConnection();
-        if (settings.Database.Engine == Engine.MariaDB)
-            services.AddSingleton<INodeCheck>(_ => new InitFileCheck(settings, server));
         services.AddSingleton<RestoreAccount>(p =>
             async (user, why, cancel) =>
             {
@@ -124,7 +122,6 @@ internal static class NodeCheckServices
                 settings.Clock
             ))
             .AddSingleton<INodeCheck, TableCheck>()
-            .AddSingleton<INodeCheck, EarlierReleaseColumns>()
             .AddSingleton(_ => new StoredNote<TableIds>(new StateFile<TableIds>(settings.Resolve(settings.StateFolder), TableIds.File)))
             .AddSingleton<SwapComparison>()
             .AddSingleton<WrittenRows>()
