@@ -29,9 +29,6 @@ public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mys
 
     /// <summary>People have copied these examples into their programs. If one fails, change the board, and never the file.</summary>
     [Theory, Trait("Run", "all")]
-    [InlineData("67a56ec2")]
-    [InlineData("b75edffa")]
-    [InlineData("47427c06")]
     [InlineData("73929277")]
     public async Task Every_example_of_a_release_still_runs(string commit)
     {

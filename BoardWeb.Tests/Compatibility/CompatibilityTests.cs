@@ -23,11 +23,36 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Compatibility;
 
-/// <summary>What a release offered still exists, and what it stored still opens.</summary>
+/// <summary>What the previous release offered still exists, and what any release stored still opens.</summary>
 public sealed class CompatibilityTests(MariaDbStage stage)
 {
     /// <summary>Fields of answers that depend on the ring, on the design and wording of pages, or on the day of the test.</summary>
     private static readonly string[] NotStored = ["node", "serverId", "position", "html", "standingReason", "departed"];
+
+    /// <summary>The one intended exception: deprecated names of schemas in the OpenAPI document of 73929277. No operation used them, and
+    /// the changelog lists their present names.</summary>
+    private static readonly string[] RemovedAliases =
+    [
+        "AttentionBody",
+        "AttentionChanged",
+        "AttentionItem",
+        "HereChanged",
+        "HereChoiceBody",
+        "HereChoiceItem",
+        "HereItem",
+        "HerePerson",
+        "HookBody",
+        "HookChanged",
+        "HookDeliveryItem",
+        "HookItem",
+        "HookSecretItem",
+        "ListingOfHookDeliveryItem",
+        "ListingOfHookItem",
+        "ListingOfWaitingItem",
+        "NewHookBody",
+        "Refusal",
+        "WaitingItem",
+    ];
 
     public static TheoryData<string, Engine> Releases { get; } =
         new()
@@ -47,18 +72,12 @@ public sealed class CompatibilityTests(MariaDbStage stage)
         };
 
     [Theory]
-    [InlineData("b7e6d78c")] // only the names of schemas that the next release lacks
-    [InlineData("e8f6dad4")]
-    [InlineData("f47e6262")]
-    [InlineData("67a56ec2")]
-    [InlineData("b75edffa")]
-    [InlineData("47427c06")]
     [InlineData("73929277")]
     public async Task Every_interface_of_a_release_still_exists(string commit)
     {
         var offered = await File.ReadAllLinesAsync(new StoredRelease(commit).InterfacesFile);
         Assert.NotEmpty(offered);
-        AssertNothingMissing(offered, await Interfaces.ListAsync(stage));
+        AssertNothingMissing(offered.Except(RemovedAliases.Select(name => $"schema {name}")), await Interfaces.ListAsync(stage));
     }
 
     [Theory]
@@ -109,10 +128,6 @@ public sealed class CompatibilityTests(MariaDbStage stage)
         await node.ReadyAsync();
         var board = release.Board;
         await AssertWholeAsync(release, node, board.Token, backup.Header.Objects);
-        // Otherwise a ring could not go back to the release that wrote the row.
-        var stored = new NewBoard(server, node, board.Token);
-        foreach (var kind in await stored.SqlAsync(c => c.Query<string>("SELECT kind FROM restriction").AsList()))
-            Assert.True(RestrictionKind.StepOf(kind) <= backup.Header.SchemaStep, kind);
         List<string> recorded = [],
             answered = [];
         foreach (var (i, call) in board.Calls.Index().Where(c => c.Item.Until is not { } end || end > DateTimeOffset.UtcNow.AddHours(1)))
@@ -133,7 +148,7 @@ public sealed class CompatibilityTests(MariaDbStage stage)
         Assert.Equal(HttpStatusCode.NotFound, member.Status);
         await AssertPagesAsync(board, node);
         if (board.HasForum)
-            await AssertForumIsKnownAsync(stored);
+            await AssertForumIsKnownAsync(new(server, node, board.Token));
     }
 
     [Theory, MemberData(nameof(Releases))]

@@ -18,6 +18,7 @@ internal sealed record StoredRelease(string Commit)
 
     public string Folder => Path.Combine(Programs.Repository, "BoardWeb.Tests", "Compatibility", Commit);
 
+    /// <summary>Only the previous release keeps this file and <see cref="ExamplesFile"/>.</summary>
     public string InterfacesFile => Path.Combine(Folder, "interfaces.txt");
 
     /// <summary>The examples of its docs/api.md.</summary>

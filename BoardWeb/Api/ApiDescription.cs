@@ -47,7 +47,6 @@ internal static class ApiDescription
                         },
                     };
                     document.Security = [new() { [new(TokenScheme, document)] = [] }];
-                    FormerSchemaNames.AddTo(document);
                     return Task.CompletedTask;
                 }
             );
