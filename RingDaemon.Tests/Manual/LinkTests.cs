@@ -14,40 +14,6 @@ public sealed partial class LinkTests
 
     private static readonly string[] Parts = ["start", "operate", "use", "reference", "internals"];
 
-    /// <summary>What releases up to 0.1.2711 print after <c>docs/</c>: in messages, units of systemd and notes for an upgrade.</summary>
-    private static readonly string[] PrintedByReleases =
-    [
-        "appearance.md",
-        "automatic-backups.md",
-        "backup.md",
-        "benchmarks.md",
-        "containers.md",
-        "daemon-api.md",
-        "dns.md",
-        "ec2.md",
-        "elastic-load-balancing.md#permissions",
-        "files.md#allowed-files",
-        "guarantees.md",
-        "load-balancing.md",
-        "load-scenarios.md",
-        "mail.md",
-        "moderation.md",
-        "nemesis.md",
-        "operations.md",
-        "pools.md",
-        "releases.md",
-        "rides.md#time-zone",
-        "ring-settings.md",
-        "schema-changes.md#your-own-columns-and-indexes",
-        "several-machines.md",
-        "sign-in.md#old-tokens",
-        "simulator.md",
-        "upgrades.md#from-011098-or-earlier",
-        "upgrades.md#from-011507-or-earlier",
-        "upgrades.md#from-012276-or-earlier",
-        "versions.md",
-    ];
-
     [Fact]
     public void Each_link_leads_to_a_file_and_a_heading()
     {
@@ -99,22 +65,10 @@ public sealed partial class LinkTests
     }
 
     [Fact]
-    public void A_path_that_a_release_prints_leads_to_its_subject()
-    {
-        foreach (var printed in PrintedByReleases)
-        {
-            var path = Path.Combine(Docs, printed);
-            Assert.True(Exists(path), $"{path} does not exist");
-            var moved = Assert.Single(Parts.Select(part => Path.Combine(Docs, part, printed)), Exists);
-            Assert.Contains(moved, Links(Path.Combine(Docs, printed.Split('#')[0])));
-        }
-    }
-
-    [Fact]
     public void Other_pages_are_in_the_folder_of_a_part()
     {
         var outside = Directory.GetFiles(Docs, "*.md").Select(page => Path.GetRelativePath(Docs, page));
-        Assert.Empty(outside.Except(["README.md", .. PrintedByReleases.Select(printed => printed.Split('#')[0])]));
+        Assert.Equal(["README.md"], outside);
     }
 
     private static IEnumerable<string> Files(string pattern, params string[] folders) =>
