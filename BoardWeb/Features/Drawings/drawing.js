@@ -1,7 +1,7 @@
 // What whiteboards and canvases share: the view with zoom and pan, the pointer, the history slider, and the connection
 // (docs/use/drawings.md).
 
-const { openStream, request = fetch } = await import(document.querySelector('script[src^="/js/board.js"]').src);
+const { openStream, request } = await import(document.querySelector('script[src^="/js/board.js"]').src);
 
 export const root = /** @type {HTMLElement} */ (document.getElementById('drawing'));
 export const data = /** @type {Record<string, string>} */ (root.dataset);
@@ -224,7 +224,7 @@ export function createHistory(show) {
 export async function post(path, body) {
   const headers = { 'Content-Type': 'application/json', RequestVerificationToken: part('[name=__RequestVerificationToken]').value };
   if (!(body instanceof Blob)) return request(`/write${path}`, { method: 'POST', headers, body: JSON.stringify(body), deadline: 10000 });
-  const { postFile } = await import(document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href') ?? './request.js');
+  const { postFile } = await import(`${document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href')}`);
   const { status, response } = await postFile(`/write${path}`, body, { headers });
   return status ? new Response(response, { status }) : Response.error();
 }

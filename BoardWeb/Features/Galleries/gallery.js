@@ -1,7 +1,7 @@
 // Sends the files of a gallery's form, also dropped ones, one after the other with a progress bar. Files that fail stay in the form.
 
 /** @type {Promise<typeof import('../../wwwroot/js/request.js')>} */
-const requests = import(document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href') ?? './request.js');
+const requests = import(`${document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href')}`);
 
 // How often a file is sent while the server is busy, and the longest pause between, in seconds. The server saves it once.
 const maxAttempts = 4;

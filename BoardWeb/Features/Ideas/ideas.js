@@ -1,7 +1,7 @@
 // Votes without loading the list again, so that its rows keep their places.
 
-/** @type {{ request?: typeof fetch }} */
-const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+/** @type {{ request: typeof fetch }} */
+const { request } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
 document.querySelector('.ideas')?.addEventListener('submit', async event => {
   const form = /** @type {HTMLFormElement} */ (event.target);

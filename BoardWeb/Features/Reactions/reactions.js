@@ -3,8 +3,8 @@
 /** @type {typeof import('../../wwwroot/js/popup.js')} */
 const { showPopup, wasOpen } = await import(new URL('popup.js', import.meta.url).href);
 
-/** @type {{ request?: typeof fetch }} */
-const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+/** @type {{ request: typeof fetch }} */
+const { request } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
 /**
  * Has board.js send the choice and show the changed post.

@@ -1,7 +1,7 @@
 // Keeps the seats of an open page current. The stream says how many changes there are, and the page loads its parts again if it shows
 // another number.
 
-const { openStream, request = fetch } =
+const { openStream, request } =
   await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
 // Milliseconds. The pause grows while the page comes from a node that lacks the change, or does not come.

@@ -4,7 +4,7 @@ const posts = document.getElementById('posts');
 const isMember = document.querySelector('.me') !== null;
 const formKey = () => ({ __RequestVerificationToken: document.querySelector('[name=__RequestVerificationToken]').value });
 
-// The address in the page contains the version. During an upgrade, the page or the node can lack this script.
+// The address in the page contains the version. The error page names none, and the script can fail to load.
 const requests = import(document.querySelector('link[href^="/js/request.js"]')?.href ?? '/js/request.js').catch(() => null);
 export const request = async (address, options) => ((await requests)?.request ?? fetch)(address, options);
 const reconnect = async () => (await requests)?.reconnect();

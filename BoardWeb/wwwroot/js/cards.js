@@ -1,7 +1,7 @@
 // Shows a few lines about somebody when the mouse rests on a name. The same is on the page that the name leads to.
 
-/** @type {Partial<typeof import('./request.js')>} */
-const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+/** @type {typeof import('./request.js')} */
+const { request } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
 /**
  * @param {(root: Element) => void} localTimes

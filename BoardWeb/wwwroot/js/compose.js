@@ -30,11 +30,10 @@ function insert(text, value, from = text.selectionStart, to = text.selectionEnd)
   text.dispatchEvent(new Event('input', { bubbles: true }));
 }
 
-// A browser does not ask again for an address whose import has failed. A page from a node with the earlier version names none.
+// A browser does not ask again for an address whose import has failed.
 let attempts = 0, loading;
 function loadEditor() {
   const { bundle, styles: href } = document.querySelector('.compose').dataset;
-  if (!bundle) return Promise.reject();
   return loading ??= Promise.all([
     import(`${bundle}#${attempts++}`),
     new Promise((onload, onerror) => document.head.append(Object.assign(make('link', ''), { rel: 'stylesheet', href, onload, onerror }))),

@@ -2,8 +2,8 @@
 
 import { showPopup, wasOpen } from './popup.js';
 
-/** @type {Partial<typeof import('./request.js')>} */
-const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+/** @type {typeof import('./request.js')} */
+const { request } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
 /** The number of emoji in a row; see popup.css. One row has those that this browser has used last. */
 const columns = 8;

@@ -1,7 +1,7 @@
 // Live updates of lists of topics.
 
 // The address in the page contains the version. With another address, the browser would run the script a second time.
-const { counted, localTimes, replace, openStream, onReload, refreshList, request = fetch } =
+const { counted, localTimes, replace, openStream, onReload, refreshList, request } =
   await import(document.querySelector('script[src^="/js/board.js"]').src);
 
 // Rows change where they are. They move to the top only when the reader asks for it, so that nobody clicks on the wrong topic.

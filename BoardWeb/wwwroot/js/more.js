@@ -2,8 +2,8 @@
 
 import { showPopup, wasOpen } from './popup.js';
 
-/** @type {Partial<typeof import('./request.js')>} */
-const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+/** @type {typeof import('./request.js')} */
+const { request } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
 // "Back" can bring the page back as it was left.
 addEventListener('pageshow', () => document.getElementById('posts')?.removeAttribute('data-left'));

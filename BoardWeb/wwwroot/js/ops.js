@@ -49,7 +49,7 @@ function loader(handler, loaded) {
     if (document.hidden || running >= maxRunning) return;
     const number = ++asked;
     running++;
-    const { request = fetch } = await board;
+    const { request } = await board;
     const text = await request(address, { redirect: 'error', attempts: 1, deadline })
       .then(answer => (answer.ok ? answer.text() : null))
       .catch(() => null);

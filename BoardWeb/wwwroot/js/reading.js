@@ -56,7 +56,7 @@ async function report() {
   timer = !left && read !== reported && setTimeout(report, reportEvery);
   if (!timer) return;
   reported = read;
-  const { request = fetch } = await board;
+  const { request } = await board;
   const key = document.querySelector('[name=__RequestVerificationToken]');
   const body = new URLSearchParams({ Topic: topic, Post: read, [key.name]: key.value });
   // Members who may only read have no levels, and cannot post anything.
@@ -156,9 +156,8 @@ function go(post) {
 // --- Start -----------------------------------------------------------------------------------------------------------------
 
 // Crawlers do not scroll, so they get the page as it is. If the script fails, the links still lead to other pages.
-// A page from a node with the earlier version names none.
-const scrolling = document.querySelector('.topic-bar')?.dataset.scrolling;
-const loadScrolling = () => scrolling && import(scrolling).catch(() => {});
+const { scrolling } = document.querySelector('.topic-bar').dataset;
+const loadScrolling = () => import(scrolling).catch(() => {});
 
 // The browser may jump to the target only later.
 if (!restore() && !scrollY) target?.scrollIntoView();

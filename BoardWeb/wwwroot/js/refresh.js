@@ -1,8 +1,8 @@
 // Makes the posts or topics of an open page current when its stream cannot tell what has changed. The rest of the page stays, and with it
 // what the user is writing.
 
-/** @type {Partial<typeof import('./request.js')>} */
-const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+/** @type {typeof import('./request.js')} */
+const { request } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
 // A reader who has added more pages to a topic is asked to reload it.
 const maxPages = 10;

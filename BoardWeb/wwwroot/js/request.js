@@ -45,7 +45,7 @@ const isReachable = () =>
   attempt('/health/live', { cache: 'no-store', redirect: 'manual' }, firstDeadline).then(answer => answer.status < 500, () => false);
 
 async function waitForBoard() {
-  // A page from a node with the earlier version has no notice.
+  // The error page has no notice.
   const notice = document.getElementById('reconnecting');
   const timer = setTimeout(() => notice?.replaceChildren(`${notice.dataset.text}`), noticeAfter);
   for (let pause = 500; !(await isReachable()); pause = Math.min(pause * 2, maxPause)) await sleep(pause * (0.5 + Math.random()));

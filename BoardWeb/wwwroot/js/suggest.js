@@ -1,7 +1,7 @@
 // Suggests topics while somebody types a search or the title of a new topic. board.js loads this when such a field is used.
 
-/** @type {Partial<typeof import('./request.js')>} */
-const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+/** @type {typeof import('./request.js')} */
+const { request } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
 /** @typedef {{ url: string, title: string, channel: string }} Topic The title is safe HTML. */
 

@@ -1,7 +1,7 @@
 // Sends the files of a form, one after the other, and shows their progress. The editor loads it with the first file.
 
 /** @type {Promise<typeof import('./request.js')>} */
-const requests = import(document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href') ?? './request.js');
+const requests = import(`${document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href')}`);
 
 /** Smaller files are sent in one request without asking first. No limit of the board is lower. 1 MiB. */
 const smallBytes = 1 << 20;
@@ -61,8 +61,7 @@ export async function upload(form, file, place) {
  */
 function addRow(form, file, stop) {
   const box = /** @type {HTMLElement} */ (form.querySelector('.compose'));
-  // A page from a node with the earlier version has no such words.
-  const [progress = '', retrying = '', cancel = '×', unavailable = retrying] = box.dataset.upload?.split('|') ?? [];
+  const [progress, retrying, cancel, unavailable] = `${box.dataset.upload}`.split('|');
   const row = Object.assign(document.createElement('div'), { className: 'upload' });
   const name = Object.assign(document.createElement('span'), { textContent: file.name, dir: 'auto' });
   const state = Object.assign(document.createElement('span'), { className: 'hint' });
@@ -96,8 +95,8 @@ async function send(transfer) {
     let answer = await ask(transfer, `uploads?${name}&size=${file.size}`);
     if (answer.status === 200) answer = await sendPieces(transfer, answer.fields);
     if (answer.fields.markdown) return answer.fields.markdown;
-    // The board wants pictures whole, and so does a node with the earlier version.
-    if (![404, 405, 409].includes(answer.status) || answer.fields.missing !== undefined) throw refusal(answer);
+    // The board wants pictures whole.
+    if (answer.status !== 409 || answer.fields.missing !== undefined) throw refusal(answer);
   }
   const whole = await ask(transfer, `file?${name}`, file);
   if (whole.status !== 200) throw refusal(whole);
