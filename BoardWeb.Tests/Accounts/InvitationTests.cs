@@ -3,6 +3,7 @@ using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
@@ -21,6 +22,12 @@ public sealed class InvitationTests(AccessBoards boards) : IAsyncLifetime
     private const string Page = "/admin/invitations";
 
     private AccessBoard _board = null!;
+
+    /// <summary>The code of a link that was sent before schema step 20.</summary>
+    internal static string LongCode(BoardNode node, Guid by) =>
+        node.Service<ExpiringTokens>()
+            .For("Connect.Invitation")
+            .Protect($"{by:N} {node.Service<BoardSettingsReader>().Current.Revocation:N}", SignUpRules.Validity);
 
     /// <summary>Creates an invitation, confirms the question about its group, and returns the path of its link.</summary>
     internal static async Task<string> InviteAsync(PlainBrowser moderator, params (string Name, string Value)[] fields)
@@ -92,7 +99,7 @@ public sealed class InvitationTests(AccessBoards boards) : IAsyncLifetime
     {
         var (mona, max) = (await _board.PersonAsync(Roles.Moderator), await _board.PersonAsync(Roles.Moderator));
         var (kept, revoked) = (await InviteAsync(mona.Browser), await InviteAsync(mona.Browser));
-        var earlier = $"/invite/{_board.Node.Service<SignUpRules>().Invite(mona.Id)}";
+        var earlier = $"/invite/{LongCode(_board.Node, mona.Id)}";
         Assert.DoesNotContain(revoked, (await max.Browser.GoAsync(mona.Browser.Path)).DocumentElement.OuterHtml);
         await max.Browser.SendAsync("#made form");
         Assert.Equal((true, false, true), (await WorksAsync(kept), await WorksAsync(revoked), await WorksAsync(earlier)));
@@ -101,16 +108,6 @@ public sealed class InvitationTests(AccessBoards boards) : IAsyncLifetime
         Assert.True(await WorksAsync(kept));
         await max.Browser.SendAsync("#confirm", ("Confirmed", "true"));
         Assert.Equal((false, false), (await WorksAsync(kept), await WorksAsync(earlier)));
-    }
-
-    [Fact]
-    public async Task The_former_addresses_still_create_and_revoke_links()
-    {
-        var mona = await _board.PersonAsync(Roles.Moderator);
-        var link = new Uri((await PostAsync(mona.Browser, "/people?handler=invite")).QuerySelector("#invite code")!.TextContent);
-        Assert.True(await WorksAsync(link.AbsolutePath));
-        await PostAsync(mona.Browser, "/people?handler=revoke");
-        Assert.False(await WorksAsync(link.AbsolutePath));
     }
 
     [Fact]
@@ -201,26 +198,6 @@ public sealed class InvitationTests(AccessBoards boards) : IAsyncLifetime
             });
             return await _board.Node.Service<WriteBatcher>().WriteAsync(write);
         }
-    }
-
-    [Fact, Trait("Run", "all")]
-    public async Task During_an_upgrade_the_former_address_makes_a_link_that_earlier_releases_read()
-    {
-        var mona = await _board.PersonAsync(Roles.Moderator);
-        await using var behind = await BoardNode.StartAsync(_board.Server, "n3", schemaStep: CoreTables.Invitation.Step - 1);
-        await behind.ReadyAsync();
-        mona.Browser.MoveTo(behind.Url);
-        var link = new Uri((await PostAsync(mona.Browser, "/people?handler=invite")).QuerySelector("#invite code")!.TextContent);
-        Assert.StartsWith("/invite/CfDJ8", link.AbsolutePath, StringComparison.Ordinal);
-        Assert.True(await WorksAsync(link.AbsolutePath));
-    }
-
-    /// <summary>Sends a form without fields, as a program does.</summary>
-    private static async Task<IHtmlDocument> PostAsync(PlainBrowser browser, string address)
-    {
-        var form = (IHtmlFormElement)(await browser.GoAsync("/people")).QuerySelector(PlainBrowser.SignOut)!;
-        form.SetAttribute("action", address);
-        return await browser.SendFormAsync(form);
     }
 
     private async Task<bool> WorksAsync(string link) => await _board.StandingAsync(await _board.PersonAsync(role: null, link)) == "member";

@@ -132,8 +132,7 @@ public sealed partial class OurPeopleTests(OrganizationStage stage) : IClassFixt
         Has(await elsewhere.EnterAsync("other"), OnlyProvider);
         Has(await Admin.GoAsync("/settings/owner"), OnlyProvider);
 
-        var inviter = await stage.AccountAsync(stage.Person("administrator"));
-        var page = await guest.Browser.GoAsync($"/invite/{Ring.A.Service<SignUpRules>().Invite(inviter.Id)}");
+        var page = await guest.Browser.GoAsync(await InvitationTests.InviteAsync(Admin));
         Assert.Contains("/with/acme", Assert.Single(page.QuerySelectorAll(".sign-in-with a")).GetAttribute("href"));
         Has(await guest.Has(domain: "notacme.example").EnterAsync(), NotOurs);
         Has(await guest.Has(isVerified: false).EnterAsync(), NotOurs);

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Tests.Accounts;
 using Connect.BoardWeb.Tests.Data.Tables;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
@@ -215,7 +216,7 @@ public sealed class WrongClockDecisionTests
         await JsonAsync(admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = "quince" }));
         await JsonAsync(admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = "Harmless" }));
         var (code, logged) = await board.Node.Service<PasswordResets>().MakeAsync(account, founder);
-        var invitation = board.Node.Service<SignUpRules>().Invite(founder);
+        var invitation = InvitationTests.LongCode(board.Node, founder);
         var scoped = await JsonAsync(admin.PostAsJsonAsync("/api/v1/tokens", new { label = "old" }), 201);
         board.Error = default;
         await stage.StepAsync();
@@ -251,7 +252,7 @@ public sealed class WrongClockDecisionTests
             );
         await stage.StepAsync();
         Assert.NotNull(await board.Node.Service<SignUpRules>().FaultAsync(invitation, Cancel));
-        Assert.Null(await board.Node.Service<SignUpRules>().FaultAsync(board.Node.Service<SignUpRules>().Invite(founder), Cancel));
+        Assert.Null(await board.Node.Service<SignUpRules>().FaultAsync(InvitationTests.LongCode(board.Node, founder), Cancel));
 
         Assert.Equal(HttpStatusCode.OK, (await guest.GetAsync($"/t/{spam["id"]}")).StatusCode);
         await JsonAsync(admin.PutAsJsonAsync($"/api/v1/accounts/{account.Id}/removal", new { reason = "Spam" }));

@@ -336,7 +336,7 @@ public sealed class RewindTests(MariaDbStage ring)
         await mona.Browser.GoAsync("/admin/appearance");
         await mona.Browser.SendFilesAsync("#logo", [("logo.svg", Encoding.UTF8.GetBytes(AppearanceRuleTests.Illustrator))]);
         await PostAsync(mona, "/admin/appearance?handler=name", ("showsName", "false"));
-        await PostAsync(mona, "/admin/appearance?handler=accent", ("color", "#f0f"));
+        await mona.Browser.SendAsync("#look", ("AccentColor", "#f0f"), ("Saves", "true"));
         await PostAsync(mona, "/admin/appearance/css", ("css", "h1 { order: 2 }"));
         await mona.CallAsync("PATCH settings/robots", new { rules = "Disallow: /", blockAiCrawlers = false });
         await PostAsync(mona, "/admin/appearance/links", ("address", "https://spam.example"), ("label", "Spam"));

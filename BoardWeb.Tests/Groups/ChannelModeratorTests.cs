@@ -175,12 +175,6 @@ public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql
         Assert.Equal(("Boats", true), ((string)item["description"]!, (bool)item["archived"]!));
         Assert.Contains(ann.Name, (await browser.GoAsync("/admin/channels")).QuerySelector("#channels")!.TextContent);
 
-        // The whole form of earlier releases has neither a part nor moderators.
-        await browser.GoAsync($"/c/{slug}/settings");
-        await browser.SendAsync("#position", ("Part", ""), ("Title", slug));
-        item = await ItemAsync(ann);
-        Assert.Equal((false, true), ((bool)item["archived"]!, (bool)item["moderators"]!["allowed"]!));
-
         async Task<JsonNode> ItemAsync(Reader reader) => (await reader.ItemsAsync("channels")).Single(c => (string?)c["slug"] == slug);
     }
 

@@ -134,7 +134,7 @@ public sealed class AppearanceTests : IAsyncLifetime
         Assert.Equal([200, 0, 0], ownIcon.Getpoint(96, 96));
         await _admin.SendAsync("#remove-icon");
 
-        // The fields of earlier releases.
+        // The fields for programs.
         await _admin.GoAsync("/settings");
         await _admin.SendAsync("main form", ("RemoveLogo", "true"), ("Accent", "4"));
         var plain = await SeenAsync(_guest, "/signin");

@@ -36,10 +36,6 @@ public sealed class SignUpRules(
     /// <summary>The owner's questions. Invited people get them too.</summary>
     public IReadOnlyList<OwnQuestion> Questions => feed.Has(CoreTables.SignUpAnswer) ? settings.Current.Entry.OwnQuestions : [];
 
-    /// <summary>Creates the long code that earlier releases know. It is not stored, and any number of people can use it. It names the
-    /// latest revocation, and a later one makes it invalid.</summary>
-    public string Invite(Guid by) => _protector.Protect($"{by:N} {settings.Current.Revocation:N}", Validity);
-
     /// <summary>Why nobody can sign up with this invitation, as a message for the user; null if they can.</summary>
     /// <param name="invitation">Null if there is none.</param>
     public async Task<string?> FaultAsync(string? invitation, CancellationToken cancel) =>
@@ -61,6 +57,7 @@ public sealed class SignUpRules(
             return false;
         if (await invitations.FindAsync(invitation, cancel) is { } stored)
             return stored.IsOpen;
+        // Links that were sent before schema step 20 have a long code, which is not stored. It names its creator and the latest revocation.
         try
         {
             var parts = _protector.Unprotect(invitation, out var end).Split(' ');

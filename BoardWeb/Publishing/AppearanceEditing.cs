@@ -74,16 +74,12 @@ public sealed class AppearanceEditing(
         SaveAsync(by, [Set(DecisionProperty.BoardLogoAlone, shown ? "" : DecisionProperty.Yes)], cancel);
 
     /// <param name="typed">Empty for the default.</param>
-    public async Task<Outcome> SetAccentAsync(ClaimsPrincipal by, string? typed, CancellationToken cancel) =>
-        ColorValue(typed) is { } value ? await SaveAsync(by, [Set(DecisionProperty.BoardAccent, value)], cancel) : NoColor();
-
-    /// <inheritdoc cref="SetAccentAsync"/>
     public async Task<Outcome> SetColorAsync(ClaimsPrincipal by, ChannelView channel, string? typed) =>
         ColorValue(typed) is { } value
             ? await writer.SaveAsync(by, null, DecisionWriter.Text(channel.Id, DecisionProperty.ChannelColor, $"{channel.Color}", value))
-            : NoColor();
+            : Refusal.Invalid("color", T["Look.NoColor"]);
 
-    /// <summary>The changes for the fields of earlier releases in the form of the settings, or why they are refused.</summary>
+    /// <summary>The changes for the logo and the color that programs send to <c>/settings</c>, or why they are refused.</summary>
     /// <param name="accent">Null keeps it. One digit is a color of the stylesheet.</param>
     public async Task<(List<Change> Changes, string? Fault)> OfSettingsFormAsync(
         ClaimsPrincipal by,
@@ -217,8 +213,6 @@ public sealed class AppearanceEditing(
 
     /// <summary>Null if the text is no color.</summary>
     private static string? ColorValue(string? typed) => string.IsNullOrWhiteSpace(typed) ? "" : BoardColor.Of(typed)?.ToString();
-
-    private static Refusal NoColor() => Refusal.Invalid("color", T["Look.NoColor"]);
 
     internal static string? LineFault(string text, int max) =>
         UserText.IsInvisible(text) || text.Length > max || text.Any(char.IsControl) ? T["Look.NoLine", max] : null;

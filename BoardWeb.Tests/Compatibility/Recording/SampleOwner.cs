@@ -26,7 +26,8 @@ internal static class SampleOwner
 
     private static async Task ChangeAppearanceAsync(Recorder board, PlainBrowser owner)
     {
-        await SendAsync(owner, "/admin/appearance?handler=accent", ("color", "navy"));
+        await owner.GoAsync("/admin/appearance");
+        await owner.SendAsync("#look", ("AccentColor", "navy"), ("Saves", "true"));
         await SendAsync(owner, "/admin/appearance/css", ("css", "h1 { order: 42 }"));
         await SendAsync(owner, "/admin/appearance/links", ("inHeader", "true"), ("address", "/people"), ("label", "Our crew"));
         await SendAsync(owner, "/admin/languages/en?handler=change", ("key", "SkipToContent"), ("text0", "Jump aboard"));

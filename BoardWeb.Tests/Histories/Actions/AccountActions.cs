@@ -164,7 +164,11 @@ internal static class AccountActions
 
     [Action(1)]
     public static Task Invite(Scene s) =>
-        s.SendAsync(s.Moderator(), s.Either($"POST /people?handler=invite", $"POST /people?handler=revoke"));
+        s.SendAsync(
+            s.Moderator(),
+            s.Either($"POST /admin/invitations?handler=invite", $"POST /admin/invitations?handler=revokeAll"),
+            ("confirmed", true)
+        );
 
     private static async Task<Person> Join(Scene s, string name)
     {

@@ -22,7 +22,7 @@ internal static class AppearanceActions
         var channel = BoardActions.WithTopic(s);
         s.Changes("/", "/channels");
         await s.SendAsync(s.Administrator, $"POST /c/{channel.Slug}/color", ("color", $"#{s.Number(4096):x3}"));
-        await s.SendAsync(s.Administrator, $"POST /admin/appearance?handler=accent", ("color", s.OneOf("", "#fc0", "navy")));
+        await s.SendAsync(s.Administrator, $"POST /settings", ("accent", s.OneOf("", "#fc0", "navy")));
     }
 
     /// <summary>With the boxes, so that the check of hidden rows reads them.</summary>

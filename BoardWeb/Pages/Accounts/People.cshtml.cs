@@ -1,10 +1,6 @@
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data.Settings;
-using Connect.BoardWeb.Data.Writes;
-using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Web;
-using Connect.Node.Tables;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Accounts;
@@ -15,15 +11,7 @@ public sealed record ListedPerson(AccountView Account, int Posts);
 
 /// <summary>The people of the board: who posted most this week, the newest members, and a search by name.</summary>
 [GuestPage]
-public sealed class PeopleModel(
-    AccountReader accounts,
-    WeekActivity week,
-    BoardOverviewReader overview,
-    SignUpRules rules,
-    BoardSettingsReader settings,
-    InvitationWriter invitations,
-    WriteBatcher writes
-) : BoardPage
+public sealed class PeopleModel(AccountReader accounts, WeekActivity week, BoardOverviewReader overview) : BoardPage
 {
     private const int MaxFound = 100,
         MaxNewest = 24;
@@ -35,35 +23,6 @@ public sealed class PeopleModel(
     public BoardOverview Overview { get; private set; } = null!;
 
     public IReadOnlyList<(string Title, IReadOnlyList<ListedPerson> People)> Groups { get; private set; } = [];
-
-    /// <summary>The link of a new invitation.</summary>
-    public string? Invitation { get; private set; }
-
-    /// <summary>For programs that moderators wrote: creates an invitation without a limit of uses. During an upgrade it has a code that
-    /// all nodes know.</summary>
-    public async Task<IActionResult> OnPostInviteAsync(CancellationToken cancel)
-    {
-        if (!User.May(Right.Invite))
-            return Refused();
-        await settings.ReadAsync(cancel); // another node may have revoked invitations just now
-        var code = writes.AllHave(CoreTables.Invitation.Step)
-            ? (await invitations.CreateAsync(User, new("", SignUpRules.Validity.Days), cancel)).Code
-            : rules.Invite(Me!.Value);
-        Invitation = $"{Request.Scheme}://{Request.Host}/invite/{code}";
-        await OnGetAsync(cancel);
-        return Page();
-    }
-
-    /// <summary>For programs that moderators wrote: makes all earlier invitations invalid.</summary>
-    public async Task<IActionResult> OnPostRevokeAsync(CancellationToken cancel)
-    {
-        if ((await invitations.RevokeAllAsync(User, cancel)).Result is not { } result)
-            return Refused();
-        Remember(result);
-        ViewData["Confirmation"] = Confirmations.TextOf(nameof(Confirmation.InvitationsRevoked));
-        await OnGetAsync(cancel);
-        return Page();
-    }
 
     public async Task OnGetAsync(CancellationToken cancel)
     {

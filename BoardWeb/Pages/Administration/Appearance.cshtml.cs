@@ -77,14 +77,6 @@ public sealed class AppearanceModel(
     public async Task<IActionResult> OnPostNameAsync(bool showsName, CancellationToken cancel) =>
         Written(Here, await editing.ShowNameAsync(User, showsName, cancel));
 
-    /// <summary>For the form of earlier releases.</summary>
-    public async Task<IActionResult> OnPostAccentAsync(CancellationToken cancel)
-    {
-        Draft = Draft with { Accent = ColorField.SentIn(Request) };
-        var outcome = await editing.SetAccentAsync(User, Draft.Accent, cancel);
-        return outcome.Refusal is { } refusal ? Refused(Refusal.Invalid(nameof(LookDraft.Accent), refusal.Reason)) : Written(Here, outcome);
-    }
-
     protected override async Task<bool> FindAsync(CancellationToken cancel)
     {
         Draft = Saved = await look.CurrentAsync(cancel);

@@ -68,10 +68,10 @@ public sealed class ChannelSettingsModel(
         }
         var wanted = new ChannelChanges(
             Entered(),
-            Sets(nameof(Title)) ? Title ?? "" : null,
-            Sets(nameof(Description)) ? Description ?? "" : null,
+            Has(nameof(Title)) ? Title ?? "" : null,
+            Has(nameof(Description)) ? Description ?? "" : null,
             Place,
-            Sets(nameof(Archived)) ? Archived : null,
+            Has(nameof(Archived)) ? Archived : null,
             TimeZone: Has(nameof(TimeZone)) ? TimeZone ?? "" : null
         )
         {
@@ -79,12 +79,7 @@ public sealed class ChannelSettingsModel(
             Emoji = Has(nameof(Emoji)) ? Emoji ?? "" : null,
             Picture = stored,
         };
-        var next = Part switch
-        {
-            null => $"/c/{Channel.Slug}",
-            OfList => "/admin/channels",
-            _ => $"/c/{wanted.Slug ?? Channel.Slug}/settings",
-        };
+        var next = Part == OfList ? "/admin/channels" : $"/c/{wanted.Slug ?? Channel.Slug}/settings";
         await OnGetAsync(cancel);
         return ModelState.IsValid
             ? Written(next, await editing.ChangeAsync(User, Channel, wanted, Reason, AllowMoreReaders, cancel))

@@ -46,21 +46,17 @@ public sealed class TopicSettingsModel(TopicReader topics, ChannelReader channel
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        var moderates = TopicEditing.MayChange(Topic, User);
-        if (moderates && Sets(nameof(Channel)) && Channels.All(c => c.Id != Channel))
+        if (TopicEditing.MayChange(Topic, User) && Has(nameof(Channel)) && Channels.All(c => c.Id != Channel))
             ModelState.AddModelError(nameof(Channel), T["NoSuchChannel"]);
         AddError(nameof(Audience), Audiences.Fault(Audience, User));
-        var wanted = new TopicChanges(Sets(nameof(Title)) ? Title ?? "" : null);
-        // The whole form of an author has only the title.
-        if (moderates || Part is not null)
-            wanted = wanted with
-            {
-                Locked = Sets(nameof(Locked)) ? Locked : null,
-                Pinned = Sets(nameof(Pinned)) ? Pinned : null,
-                Hidden = Sets(nameof(Hidden)) ? Hidden : null,
-                Channel = Sets(nameof(Channel)) ? Channel : null,
-                Audience = Audiences.Named(Audience),
-            };
+        var wanted = new TopicChanges(Has(nameof(Title)) ? Title ?? "" : null)
+        {
+            Locked = Has(nameof(Locked)) ? Locked : null,
+            Pinned = Has(nameof(Pinned)) ? Pinned : null,
+            Hidden = Has(nameof(Hidden)) ? Hidden : null,
+            Channel = Has(nameof(Channel)) ? Channel : null,
+            Audience = Audiences.Named(Audience),
+        };
         FillOtherFields();
         return ModelState.IsValid
             ? Written($"/t/{Topic.Id}", await editing.ChangeAsync(User, Topic, wanted, Reason, AllowMoreReaders, cancel))

@@ -24,9 +24,7 @@ public abstract class WebhookFormPage(WebhookLimits limits) : BoardPage
     [BindProperty]
     public string? Tags { get; set; }
 
-    /// <summary>The form of an earlier release has no format. It must not end the limits, which it did not show.</summary>
-    protected WebhookRequest Entered =>
-        Format is null ? new(Address ?? "", Events, null, null, null) : new(Address ?? "", Events, Format, Channels, [Tags]);
+    protected WebhookRequest Entered => new(Address ?? "", Events, Format, Channels, [Tags]);
 
     public async Task<string> SummaryAsync(WebhookOptions options)
     {
