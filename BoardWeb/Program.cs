@@ -3,7 +3,7 @@ using Connect.BoardWeb.Api.Health;
 using Connect.BoardWeb.Data.Changes;
 using Connect.Node;
 using Connect.Node.Database;
-using Connect.Node.Mail;
+using Connect.Node.Files;
 using Connect.Node.Settings;
 
 // The default is one for each processor. On a small machine, two slow requests would then block all others, health checks included.
@@ -18,7 +18,7 @@ try
         case ["--settings", var file]:
             ThreadPool.SetMinThreads(Math.Max(MinThreads, Environment.ProcessorCount), 1);
             MemoryBudget.LimitHeap();
-            MailCharset.Register();
+            TextBytes.Register();
             var settings = NodeSettings.Load(file);
             OwnAddress.Require(settings);
             using (new IdleMemory())

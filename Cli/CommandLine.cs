@@ -13,7 +13,7 @@ using Connect.Cli.Verbs;
 using Connect.LoadTests.Ring;
 using Connect.LoadTests.ScenarioFiles.Syntax;
 using Connect.Node;
-using Connect.Node.Mail;
+using Connect.Node.Files;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
 
@@ -29,7 +29,7 @@ public static partial class CommandLine
     /// <returns>One of <see cref="ExitCodes"/>.</returns>
     public static async Task<int> RunAsync(string[] args, TextWriter? output = null, TextWriter? error = null)
     {
-        MailCharset.Register();
+        TextBytes.Register();
         var configuration = new InvocationConfiguration
         {
             EnableDefaultExceptionHandler = false,

@@ -71,7 +71,6 @@ public sealed class PoFileTests
     [InlineData("rule of Weblate")]
     [InlineData("no empty lines")]
     [InlineData("utf-16")]
-    [InlineData("utf-16 without bom")]
     [InlineData("ISO-8859-2")]
     [InlineData("CP1250")]
     [InlineData("outdated charset")]
@@ -89,7 +88,6 @@ public sealed class PoFileTests
             "spaces" => Utf8(Polish.ReplaceLineEndings(" \t\n  ")),
             "no empty lines" => Utf8(Edited("\n\n", "\n")),
             "utf-16" => Encoding.Unicode.GetBytes("\uFEFF" + Polish),
-            "utf-16 without bom" => Encoding.BigEndianUnicode.GetBytes(Polish),
             "ISO-8859-2" => CodePagesEncodingProvider.Instance.GetEncoding(28592)!.GetBytes(Edited("UTF-8", form)),
             "CP1250" => CodePagesEncodingProvider.Instance.GetEncoding(1250)!.GetBytes(Edited("UTF-8", form)),
             "outdated charset" => Utf8(Edited("UTF-8", "ISO-8859-2")),

@@ -163,8 +163,6 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
     [InlineData("windows-1252", false, "„Müller“;1,5 €\u001A", "windows-1252")]
     [InlineData("utf-16le", true, "山田\t1,5", "utf-16")]
     [InlineData("utf-16be", true, "Müller\t1,5", "utf-16")]
-    [InlineData("utf-16le", false, "Müller\t1,5", "utf-16le")]
-    [InlineData("utf-16be", false, "Müller\t1,5", "utf-16be")]
     [InlineData("windows-1251", false, "Иванов;1,5", null)]
     public async Task A_text_file_downloads_unchanged_and_names_its_encoding(string name, bool hasMark, string line, string? charset)
     {

@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Languages;
 
@@ -104,34 +104,14 @@ internal static partial class PoReader
     /// <summary>Editors change the encoding of a file but not its header. So the header counts only if the bytes do not tell.</summary>
     private static string Decode(byte[] file)
     {
-        Encoding? wide = file switch
-        {
-            [0xFF, 0xFE, 0, 0, ..] => Encoding.UTF32,
-            [0xFF, 0xFE, ..] or [not 0, 0, ..] => Encoding.Unicode,
-            [0xFE, 0xFF, ..] or [0, not 0, ..] => Encoding.BigEndianUnicode,
-            _ => null,
-        };
-        if (wide is not null || System.Text.Unicode.Utf8.IsValid(file))
-            return (wide ?? Encoding.UTF8).GetString(file);
+        if (System.Text.Unicode.Utf8.IsValid(file))
+            return TextBytes.Decode(file);
         var charset = Charset().Match(Encoding.Latin1.GetString(file)) is { Success: true } named ? named.Groups[1].Value : "UTF-8";
-        var text = (EncodingOf(charset) ?? Encoding.UTF8).GetString(file);
+        var text = TextBytes.Decode(file, charset);
         var damage = text.IndexOf('\uFFFD', StringComparison.Ordinal);
         return damage < 0
             ? text
             : throw new FormatException(T["Po.Line", LineEnd().Count(text.AsSpan(0, damage)) + 1, T["Po.Encoding", charset]]);
-    }
-
-    /// <summary>Null for UTF-8, ASCII and unknown names. Bytes that are not valid become U+FFFD.</summary>
-    private static Encoding? EncodingOf(string charset)
-    {
-        var (pages, mark) = (CodePagesEncodingProvider.Instance, new DecoderReplacementFallback("\uFFFD"));
-        return charset.ToUpperInvariant() switch
-        {
-            "ISO-8859-1" or "LATIN1" or "LATIN-1" => pages.GetEncoding(1252, EncoderFallback.ReplacementFallback, mark),
-            ['C', 'P', .. var digits] when ushort.TryParse(digits, CultureInfo.InvariantCulture, out var number) && number > 0 =>
-                pages.GetEncoding(number, EncoderFallback.ReplacementFallback, mark),
-            _ => pages.GetEncoding(charset, EncoderFallback.ReplacementFallback, mark),
-        };
     }
 
     [GeneratedRegex(@"\r?\n|\r")]

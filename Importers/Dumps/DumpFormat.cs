@@ -66,14 +66,12 @@ internal static partial class DumpFormat
     public static bool IsRestoreScript(string path, PeekStream content) =>
         Path.GetFileName(path) == "restore.sql" && Start(content).Contains("$$PATH$$", StringComparison.Ordinal);
 
-    /// <summary>The content in UTF-8 if it is in UTF-16, as PowerShell saves it; otherwise unchanged.</summary>
+    /// <summary>The content in UTF-8 if it has the byte order mark of UTF-16, as PowerShell saves it; otherwise unchanged.</summary>
     public static PeekStream AsUtf8(PeekStream content) =>
         content.Peek(4) switch
         {
-            [0xFF, 0xFE, ..] or [> 0, 0, > 0, 0, ..] => new(Encoding.CreateTranscodingStream(content, Encoding.Unicode, Encoding.UTF8)),
-            [0xFE, 0xFF, ..] or [0, > 0, 0, > 0, ..] => new(
-                Encoding.CreateTranscodingStream(content, Encoding.BigEndianUnicode, Encoding.UTF8)
-            ),
+            [0xFF, 0xFE, ..] => new(Encoding.CreateTranscodingStream(content, Encoding.Unicode, Encoding.UTF8)),
+            [0xFE, 0xFF, ..] => new(Encoding.CreateTranscodingStream(content, Encoding.BigEndianUnicode, Encoding.UTF8)),
             _ => content,
         };
 

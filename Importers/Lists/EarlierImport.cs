@@ -69,6 +69,8 @@ internal static class EarlierImport
     private static IEnumerable<string> Keys(RawMail mail, MailHeaders headers)
     {
         yield return headers.KeyWithSender;
+        foreach (var key in headers.EarlierKeys)
+            yield return key;
         yield return headers.Key;
         if (!headers.Key.StartsWith(MailHeaders.HashPrefix, StringComparison.Ordinal))
             yield break;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
 using Connect.Importers.Transfer;
 using Connect.Node.Mail;
 using MimeKit;
@@ -14,7 +13,7 @@ namespace Connect.Importers.Lists;
 /// <param name="KeyWithSender">The key if another email has the same Message-ID.</param>
 /// <param name="Time">The time, between 1970 and now.</param>
 /// <param name="TimeNote">Why the time differs from the Date header; null if it does not.</param>
-internal sealed partial record MailHeaders(
+internal sealed record MailHeaders(
     string Key,
     IReadOnlyList<string> References,
     string Subject,
@@ -38,6 +37,9 @@ internal sealed partial record MailHeaders(
 
     /// <summary>The addresses in To.</summary>
     public IReadOnlyList<string> Recipients { get; private init; } = [];
+
+    /// <summary>What <see cref="KeyWithSender"/> can have been in an earlier import.</summary>
+    public IReadOnlyList<string> EarlierKeys { get; private init; } = [];
 
     /// <summary>The subject without prefixes like "Re:", in lower case. It is used to match replies without references.</summary>
     public string BaseSubject => MailSubject.Of(Subject).Text.ToLowerInvariant();
@@ -65,11 +67,12 @@ internal sealed partial record MailHeaders(
             references = [references[0], .. references[^(MaxReferences - 1)..]];
         var (time, note) = TimeOf(headers, mail, previous, now, rules == MailRules.First ? StandardDate : MailDate.Of);
         var key = string.IsNullOrEmpty(id) ? HashOf(mail.Bytes.Span) : id;
+        var sender = SenderInIds.Of(headers);
         return new(
             key,
             references,
             MailLine.Of(MailCharset.Header(headers, HeaderId.Subject)),
-            $"{key} {MailThreads.Hash($"{SenderInIds(headers)} {(note is null ? time.ToUnixTimeSeconds() : 0)}")}",
+            KeyWith(sender),
             MailSender.Of(headers),
             time,
             note
@@ -77,7 +80,10 @@ internal sealed partial record MailHeaders(
         {
             Lists = MailingList.AddressesIn(headers),
             Recipients = [.. MailSender.Written(headers, "To").Select(to => MailSender.PersonOf(to).Address)],
+            EarlierKeys = [.. SenderInIds.EarlierForms(sender).Select(KeyWith)],
         };
+
+        string KeyWith(string from) => $"{key} {MailThreads.Hash($"{from} {(note is null ? time.ToUnixTimeSeconds() : 0)}")}";
 
         static DateTimeOffset? StandardDate(string text) => DateUtils.TryParse(text, out var parsed) ? parsed : null;
     }
@@ -135,26 +141,4 @@ internal sealed partial record MailHeaders(
 
         bool IsPossible(DateTimeOffset time) => time >= DateTimeOffset.UnixEpoch && time <= now;
     }
-
-    /// <summary>Ids of posts depend on this, so it must never change. <see cref="MailAuthors"/> finds the real author.</summary>
-    private static string SenderInIds(HeaderList headers)
-    {
-        var from = headers.FirstOrDefault(h => h.Id == HeaderId.From) ?? headers.FirstOrDefault(h => h.Id == HeaderId.Sender);
-        // Web archives use the form "ann at example.org (Ann)".
-        var found =
-            from is null ? null
-            : from.RawValue.AsSpan().Contains((byte)'@') ? MailCharset.Addresses(headers, from)
-            : MailCharset.Addresses(headers, from, Disguised().Replace(from.Value, "$1@$2", 1));
-        var mailbox = found?.Mailboxes.FirstOrDefault();
-        var address = mailbox?.Address?.Trim().ToLowerInvariant() ?? "";
-        var name = MailLine.Of(mailbox?.Name).Trim('"', '\'', ' ');
-        if (name.Length == 0 || name.Contains('@', StringComparison.Ordinal))
-            name = address.Split('@')[0];
-        if (name.Length == 0)
-            name = "unknown";
-        return address.Length > 0 ? address : $"name:{name}";
-    }
-
-    [GeneratedRegex(@"^\s*(\S+) at (\S+)", RegexOptions.CultureInvariant, 1000)]
-    private static partial Regex Disguised();
 }

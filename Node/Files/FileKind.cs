@@ -44,11 +44,13 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
 
     /// <summary>Text as spreadsheets and Windows programs save it. Windows-1252 includes Latin-1.</summary>
     public static readonly FileKind WesternText = Text with { Type = "text/plain; charset=windows-1252" },
-        Utf16Text = Text with { Type = "text/plain; charset=utf-16" },
-        Utf16LittleEndianText = Text with { Type = "text/plain; charset=utf-16le" },
+        Utf16Text = Text with { Type = "text/plain; charset=utf-16" };
+
+    /// <summary>UTF-16 without a byte order mark. Stored files have these kinds, but <see cref="Of"/> never finds them.</summary>
+    public static readonly FileKind Utf16LittleEndianText = Text with { Type = "text/plain; charset=utf-16le" },
         Utf16BigEndianText = Text with { Type = "text/plain; charset=utf-16be" };
 
-    /// <summary>Text in an encoding that its bytes do not tell, such as Windows-1251 or Shift JIS.</summary>
+    /// <summary>Text in another encoding, such as Windows-1251 or Shift JIS.</summary>
     public static readonly FileKind OtherText = Text with { Type = "text/plain" };
 
     /// <summary>The endings of all kinds of pictures.</summary>
@@ -77,9 +79,6 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
         Ogg,
         Other,
     ];
-
-    /// <summary>Western words have at most this many letters in a row that are not ASCII. Words of other scripts have more.</summary>
-    private const int MaxWesternRun = 3;
 
     public bool IsVideo => Type.StartsWith("video/", StringComparison.Ordinal);
 
@@ -120,9 +119,9 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
             _ when IsOldMov(bytes) => Mov,
             [0xFF, 0xFE, ..] => IsUtf16(bytes, bigEndian: false) ? Utf16Text : null,
             [0xFE, 0xFF, ..] => IsUtf16(bytes, bigEndian: true) ? Utf16Text : null,
-            _ when !HasOnlyText(bytes) => Utf16WithoutMark(bytes),
+            _ when !HasOnlyText(bytes) => null,
             _ when Utf8.IsValid(bytes) => Text,
-            _ => IsWestern(bytes) ? WesternText : OtherText,
+            _ => TextBytes.EncodingOf(bytes).CodePage == TextBytes.Western ? WesternText : OtherText,
         };
 
     /// <summary>As <see cref="Of"/>, for the first bytes of a longer content. Their last character can be cut.</summary>
@@ -168,29 +167,6 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
 
     /// <summary>No control character, except those of terminals' logs (bell, backspace, colors) and the end mark of DOS files.</summary>
     private static bool IsText(int character) => character is >= 0x20 or (>= 0x07 and <= '\r') or 0x1A or 0x1B;
-
-    private static bool IsWestern(ReadOnlySpan<byte> bytes)
-    {
-        var (run, inRuns, all) = (0, 0, 0);
-        foreach (var b in bytes)
-        {
-            run = b < 0x80 ? 0 : run + 1;
-            all += b < 0x80 ? 0 : 1;
-            inRuns += run > MaxWesternRun ? 1 : 0;
-        }
-        return inRuns * 10 < all; // a few lines of dashes or dots do not count
-    }
-
-    /// <summary>Without a byte order mark, UTF-16 is known by its ASCII characters, of which one byte is zero.</summary>
-    private static FileKind? Utf16WithoutMark(ReadOnlySpan<byte> bytes)
-    {
-        var (first, second) = (0, 0);
-        for (var i = 0; i + 1 < bytes.Length; i += 2)
-            (first, second) = (first + (bytes[i] == 0 ? 1 : 0), second + (bytes[i + 1] == 0 ? 1 : 0));
-        if (Math.Max(first, second) * 8 < bytes.Length || !IsUtf16(bytes, bigEndian: first > second))
-            return null;
-        return first > second ? Utf16BigEndianText : Utf16LittleEndianText;
-    }
 
     private static bool IsUtf16(ReadOnlySpan<byte> bytes, bool bigEndian)
     {

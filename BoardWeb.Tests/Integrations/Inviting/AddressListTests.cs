@@ -1,6 +1,6 @@
 using System.Text;
 using Connect.BoardWeb.Integrations.Inviting;
-using Connect.Node.Mail;
+using Connect.Node.Files;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Integrations.Inviting;
@@ -122,14 +122,14 @@ public sealed class AddressListTests
 
     [Theory]
     [InlineData("shift_jis", "氏名,保護者メール,メールアドレス\r\n山田　ポン,mum@c.example,ann＠a.example")]
-    [InlineData("shift_jis", "山田　太郎,ﾔﾏﾀﾞ,ann@a.example")]
+    [InlineData("shift_jis", "氏名,フリガナ,メール\r\n山田　太郎,ﾔﾏﾀﾞ,ann@a.example")]
     [InlineData("big5", "姓名,電子郵件\r\n王一,ann@a.example")]
     [InlineData("gbk", "姓名,家长邮箱,邮箱\r\n王一,mum@c.example,ann@a.example")]
     [InlineData("euc-kr", "이름,이메일\r\n김민수,ann@a.example")]
     [InlineData("windows-1252", "“Zoë” O’Brien–Šimek,ann@a.example")]
     public void Files_are_read_in_the_encoding_of_their_country(string name, string text)
     {
-        MailCharset.Register();
+        TextBytes.Register();
         Assert.Equal(text, ListFile.TextOf(Encoding.GetEncoding(name).GetBytes(text)));
         Assert.Equal("ann@a.example", Assert.Single(AddressList.Of(text).Entries).Text);
     }

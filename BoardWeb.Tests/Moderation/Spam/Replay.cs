@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Moderation.Spam;
+using Connect.Node.Files;
 using Connect.Node.Mail;
 using MimeKit;
 
@@ -14,7 +15,7 @@ internal sealed class Replay
     /// <summary>The emails of an archive as an import converts them, with quotes and signatures, oldest first.</summary>
     public static List<(DateTimeOffset At, string Author, string Topic, string Text)> MailsIn(string mbox)
     {
-        MailCharset.Register();
+        TextBytes.Register();
         using var file = File.OpenRead(mbox);
         return
         [

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data;
+using Connect.Node.Files;
 using Connect.Node.Tables;
 using MimeKit.Text;
 
@@ -13,14 +14,11 @@ public sealed partial record PageSummary(string Title, string Description, Uri? 
     /// <summary>How far the name of a charset is looked for, in bytes. Many pages have it later than the 1,024 of the standard.</summary>
     private const int CharsetWithin = 16 << 10;
 
-    /// <summary>Browsers also use it for ASCII and Latin-1.</summary>
-    private static readonly Encoding Western = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
-
     /// <summary>Reads Open Graph, then Twitter cards, then plain HTML; null without a title. It builds no tree, so deep nesting costs
     /// nothing.</summary>
     public static PageSummary? OfHtml(Download page)
     {
-        using var text = new StreamReader(new MemoryStream(page.Bytes), EncodingOf(page), detectEncodingFromByteOrderMarks: true);
+        using var text = new StringReader(TextOf(page));
         var tokens = new HtmlTokenizer(text);
         var meta = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         var title = new StringBuilder();
@@ -81,20 +79,17 @@ public sealed partial record PageSummary(string Title, string Description, Uri? 
 
     private static string? ValueOf(HtmlTagToken tag, string name) => tag.Attributes.FirstOrDefault(each => Is(each.Name, name))?.Value;
 
-    /// <summary>The header counts, then the page. Without a known name, it is UTF-8 if the bytes are valid.</summary>
-    private static Encoding EncodingOf(Download page)
+    /// <summary>The charset of the header counts, then that of the page.</summary>
+    private static string TextOf(Download page)
     {
         var beginning = Encoding.Latin1.GetString(page.Bytes, 0, Math.Min(page.Bytes.Length, CharsetWithin));
-        var name = page.Charset ?? MetaCharset().Match(beginning).Groups[1].Value;
-        if (Is(name, "utf-8"))
-            return Encoding.UTF8;
-        if (name.Length > 0 && CodePagesEncodingProvider.Instance.GetEncoding(name) is { } named)
-            return named.CodePage == Encoding.Latin1.CodePage || named.CodePage == Encoding.ASCII.CodePage ? Western : named;
-        // The last character can be cut.
-        return Encoding.UTF8.GetString(page.Bytes).AsSpan().TrimEnd('\uFFFD').Contains('\uFFFD') ? Western : Encoding.UTF8;
+        // The download can end within a character.
+        var end = page.Bytes.AsSpan().LastIndexOfAnyInRange((byte)0, (byte)0x7F) + 1;
+        return TextBytes.Decode(page.Bytes[..end], page.Charset ?? MetaCharset().Match(beginning).Groups[1].Value);
     }
 
-    [GeneratedRegex("""(?i)<meta\s[^<>]{0,200}?charset\s{0,9}=["'\s]{0,9}([a-z0-9_:.-]{1,40})""", RegexOptions.CultureInvariant)]
+    /// <summary>A page in which this can be read is not in UTF-16, whatever it says.</summary>
+    [GeneratedRegex("""(?i)<meta\s[^<>]{0,200}?charset\s{0,9}=["'\s]{0,9}(?!utf-16)([a-z0-9_:.-]{1,40})""", RegexOptions.CultureInvariant)]
     private static partial Regex MetaCharset();
 
     [GeneratedRegex(@"\s+")]

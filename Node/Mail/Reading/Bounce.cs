@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Connect.Node.Files;
 using MimeKit;
 using MimeKit.Utils;
 
@@ -58,7 +59,7 @@ public sealed partial record Bounce(string Recipient, bool IsPermanent, string S
     {
         using var bytes = new MemoryStream();
         part.Content?.DecodeTo(bytes);
-        return MailLine.Cut(MailCharset.Decode(bytes.ToArray(), null), MaxText).ReplaceLineEndings("\n");
+        return MailLine.Cut(TextBytes.Decode(bytes.ToArray()), MaxText).ReplaceLineEndings("\n");
     }
 
     /// <summary>A report in the standard form (RFC 3464) has a paragraph of fields for each recipient.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Connect.Node.Files;
 using MimeKit;
 using MimeKit.Encodings;
 
@@ -67,10 +68,7 @@ public static partial class MailText
             DecodeBase64(part.Content, bytes);
         else
             part.Content.DecodeTo(bytes);
-        var label = part.ContentType.Charset;
-        if (string.IsNullOrEmpty(label) && part.TryDetectEncoding(out var found, out _))
-            label = found.WebName;
-        return MailCharset.Decode(bytes.ToArray(), label);
+        return TextBytes.Decode(bytes.ToArray(), part.TryDetectEncoding(out var declared, out _) ? declared.WebName : null);
     }
 
     /// <summary>

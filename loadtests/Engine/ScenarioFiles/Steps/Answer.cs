@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using AngleSharp.Html.Dom;
 using AngleSharp.Html.Parser;
+using Connect.Node.Files;
 
 namespace Connect.LoadTests.ScenarioFiles.Steps;
 
@@ -16,7 +17,7 @@ internal sealed class Answer(int status, Uri address, byte[] content, string? ch
 
     public Uri Address => address;
 
-    public string Text => field ??= Decode();
+    public string Text => field ??= TextBytes.Decode(content, charset?.Trim('"') ?? "utf-8");
 
     public IHtmlDocument Html => field ??= new HtmlParser().ParseDocument(Text);
 
@@ -35,14 +36,6 @@ internal sealed class Answer(int status, Uri address, byte[] content, string? ch
 
     private static IEnumerable<string> Strings(JsonElement json) =>
         json.ValueKind == JsonValueKind.String ? [json.GetString()!] : JsonPath.Children(json).SelectMany(Strings);
-
-    private string Decode()
-    {
-        var isWestern = charset?.Trim('"').ToLowerInvariant() is "windows-1252" or "iso-8859-1";
-        var encoding = isWestern ? System.Text.CodePagesEncodingProvider.Instance.GetEncoding(1252)! : System.Text.Encoding.UTF8;
-        using var reader = new StreamReader(new MemoryStream(content), encoding);
-        return reader.ReadToEnd();
-    }
 
     private JsonElement ParseJson()
     {

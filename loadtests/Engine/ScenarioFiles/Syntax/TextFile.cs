@@ -1,5 +1,4 @@
-using System.Text;
-using System.Text.Unicode;
+using Connect.Node.Files;
 
 namespace Connect.LoadTests.ScenarioFiles.Syntax;
 
@@ -8,8 +7,6 @@ internal static class TextFile
 {
     /// <summary>All rows are kept in memory. This is room for a million posts, and ends the reading of a device.</summary>
     private const int MaxBytes = 256 << 20;
-
-    private static readonly Encoding Western = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
 
     /// <returns>The text without a byte order mark, and with <c>\n</c> as the end of lines.</returns>
     /// <param name="mistake">Makes the exception for a cause.</param>
@@ -31,8 +28,7 @@ internal static class TextFile
         }
         if (content.Length > MaxBytes)
             throw mistake($"The file is larger than {MaxBytes >> 20} MiB.");
-        var bytes = content.GetBuffer().AsSpan(0, (int)content.Length);
-        var text = EncodingOf(bytes).GetString(bytes).TrimStart('\uFEFF');
+        var text = TextBytes.Decode(content.ToArray(), "windows-1252");
         return text.Contains('\0', StringComparison.Ordinal)
             ? throw mistake("The file is not text. Save a spreadsheet as CSV.")
             : text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
@@ -40,14 +36,4 @@ internal static class TextFile
 
     /// <summary>Replaces the characters that would control a terminal.</summary>
     public static string OneLine(string text) => string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c));
-
-    private static Encoding EncodingOf(ReadOnlySpan<byte> bytes) =>
-        bytes switch
-        {
-            [0xFF, 0xFE, 0, 0, ..] => Encoding.UTF32,
-            [0xFF, 0xFE, ..] or [> 0, 0, > 0, 0, ..] => Encoding.Unicode,
-            [0xFE, 0xFF, ..] or [0, > 0, 0, > 0, ..] => Encoding.BigEndianUnicode,
-            [0xEF, 0xBB, 0xBF, ..] => Encoding.UTF8,
-            _ => Utf8.IsValid(bytes) ? Encoding.UTF8 : Western,
-        };
 }
