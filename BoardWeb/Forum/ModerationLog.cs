@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Acts;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
@@ -23,7 +22,7 @@ public sealed record LoggedDecision(Decision Decision, string About, string? Add
 }
 
 /// <summary>Lists the decisions for a moderator, without those about conversations that are closed to this moderator.</summary>
-public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, ReadAccess access)
+public sealed class ModerationLog(BoardDatabase database, DecisionReader decisions, ReadAccess access)
 {
     public const int PageSize = 50;
 
@@ -89,7 +88,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
     )
     {
         var sql = $"""
-            SELECT e.id, {ErasedContent.ValueOf(CoreTables.Decision, "value", "e.id", feed.Has)} AS value,
+            SELECT e.id, {ErasedContent.ValueOf(CoreTables.Decision, "value", "e.id")} AS value,
               {ErasedContent.ValueOf(CoreTables.Topic, "title", "t.id")} AS topic,
               {ErasedContent.ValueOf(CoreTables.File, "name", "f.id")} AS file,
               {NameQueries.Shown("maker")} AS maker, {ActReader.IsOfBoard("e")} AS of_board,

@@ -89,9 +89,6 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
     /// <summary>It must pass through <see cref="Mp4Locations"/>.</summary>
     public bool HasBoxes => this == Mp4 || this == Mov || this == M4a;
 
-    /// <summary>Members without schema step 21 cannot send a file of this kind and size. A picture is stored smaller.</summary>
-    public bool NeedsUpgrade(long size) => !IsPicture && (IsPlayed || this == Other || size > FileRules.MaxBytes);
-
     public static bool IsVideoName(string name) => Path.GetExtension(name) is ".mp4" or ".m4v" or ".mov" or ".webm";
 
     public static bool IsSoundName(string name) => Path.GetExtension(name) is ".mp3" or ".m4a" or ".m4b" or ".ogg" or ".oga" or ".opus";

@@ -1,6 +1,4 @@
-using System.Data.Common;
 using Connect.Node.Database;
-using Dapper;
 
 namespace Connect.Node.Tables;
 
@@ -21,12 +19,6 @@ public static class ContentPlaces
         content_place m JOIN file_part x ON x.content_id = m.content_id AND x.id <= m.last_part
         WHERE x.content_id > {NoContent} AND m.last_part IS NOT NULL AND {ValidId.Is("m.id")}
         """;
-
-    /// <summary>False if the server has not run the schema step yet.</summary>
-    public static bool Exist(DbConnection connection) =>
-        connection
-            .Query<int>("SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'content_place'")
-            .Any();
 
     /// <summary>A condition: no row drops this part.</summary>
     public static string Keeps(string part) =>

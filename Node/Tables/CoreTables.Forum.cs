@@ -48,10 +48,7 @@ public static partial class CoreTables
                 },
                 new(Erasure.Post, "id", DecisionReason) { Through = ErasureSql.MovesOfPosts, Where = ErasureSql.MayBeOfMove },
                 new(Erasure.File, "subject_id", DecisionReason),
-                Erasure.Wherever(Erasure.File, ErasureSql.NamesErasedPicture, DecisionValue(Erasure.File)) with
-                {
-                    Reads = "document",
-                },
+                Erasure.Wherever(Erasure.File, ErasureSql.NamesErasedPicture, DecisionValue(Erasure.File)),
                 new(Erasure.Title, "id", DecisionReason) { Through = ErasureSql.DecisionsBeforeTitles },
                 new(Erasure.Account, "id", DecisionReason) { Through = ErasureSql.DecisionsToldToAccounts },
                 new(Erasure.Account, "subject_id", DecisionReason) { Through = "SELECT f.id FROM file f WHERE f.author_id IN @subjects" },

@@ -18,13 +18,11 @@ public static class ErasedContent
     }
 
     /// <summary>An expression: the value of a column.</summary>
-    /// <param name="has">Whether the server has a table; null leaves out the rules that depend on it.</param>
     /// <param name="stored">The expression for a value that is not erased; null for the column.</param>
-    public static string Value(Table table, string column, Func<Table, bool>? has = null, string? stored = null)
+    public static string Value(Table table, string column, string? stored = null)
     {
         var cases =
             from rule in table.Erasure
-            where rule.Reads is null || has?.Invoke(CoreTables.All.First(other => other.Name == rule.Reads)) == true
             from leaf in rule.Leaves
             where leaf.Column == column
             select $"WHEN {IsLeft(leaf)} AND {Covers(rule)} THEN {leaf.Value} ";
@@ -34,8 +32,8 @@ public static class ErasedContent
 
     /// <summary>As <see cref="Value"/>, for a query with other aliases.</summary>
     /// <param name="id">A column with the id of the row.</param>
-    public static string ValueOf(Table table, string column, string id, Func<Table, bool>? has = null) =>
-        $"(SELECT {Value(table, column, has)} FROM {table} x WHERE x.id = {id})";
+    public static string ValueOf(Table table, string column, string id) =>
+        $"(SELECT {Value(table, column)} FROM {table} x WHERE x.id = {id})";
 
     /// <summary><see cref="Erasure.Through"/> for all erased subjects.</summary>
     public static string Through(Erasure rule) => rule.Through!.Replace("@subjects", $"({Subjects(rule)})", StringComparison.Ordinal);
@@ -44,7 +42,7 @@ public static class ErasedContent
     public static string IsLeft((string Column, string Value) leaf) =>
         $"(CAST(x.{leaf.Column} AS BINARY) <=> CAST({leaf.Value} AS BINARY)) = 0";
 
-    /// <summary>The rules of earlier releases ignore the kind of a decision.</summary>
+    /// <summary>Rules without <see cref="Erasure.Needs"/> ignore the kind of a decision.</summary>
     private static string Subjects(Erasure rule) =>
         $"SELECT g.subject_id FROM decision g WHERE g.property = '{Erasure.Property}'"
         + (rule.Needs is not null ? $" AND g.value = '{rule.Of}'" : "");

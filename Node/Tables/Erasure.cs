@@ -58,9 +58,6 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
     /// <summary>A condition that is true for all rows that <see cref="Where"/> finds, and lets daemons use an index.</summary>
     public string? Among { get; init; }
 
-    /// <summary>A table in its conditions that a server can lack during an upgrade.</summary>
-    public string? Reads { get; init; }
-
     /// <summary>Replaces <see cref="Leaves"/> in the <see cref="PostCopies"/> of an erased post.</summary>
     public (string Column, string Value)[]? LeavesInCopies { get; init; }
 

@@ -15,8 +15,6 @@ internal static class MovedParts
     /// <returns>The number of dropped parts; 0 if none was left.</returns>
     public static int DropSome(DbConnection connection)
     {
-        if (!ContentPlaces.Exist(connection))
-            return 0;
         // An UPDATE alone would lock every row that it reads and delay replication.
         var parts = connection.Query<byte[]>($"SELECT x.id FROM {ContentPlaces.PartsToDrop} LIMIT {AtATime}").AsList();
         if (parts.Count == 0)

@@ -56,7 +56,7 @@ public sealed class Attendance(BoardDatabase database, ChangeFeed feed, MergedAc
         SizeOf = answers => 300 + (150 * answers.Sum(ofPost => ofPost.Count())),
     };
 
-    private string IsInRound => AnswerRounds.OfEvents.Includes("r");
+    private static string IsInRound => AnswerRounds.OfEvents.Includes("r");
 
     /// <summary>Of the rows of one post, the latest of each person and date, unless it is a withdrawal. The latest is first.</summary>
     public static IEnumerable<StoredAnswer> Counting(IEnumerable<StoredAnswer> rows, EventPlan plan) =>

@@ -247,7 +247,7 @@ public sealed class BoardExport(
     private List<NewRow> Rows(DbConnection connection, Table table, string which, object parameters)
     {
         var rows = new List<NewRow>();
-        using var found = connection.ExecuteOnce($"{ExportQuery.Select(table, feed.Has)} WHERE {which}", parameters);
+        using var found = connection.ExecuteOnce($"{ExportQuery.Select(table)} WHERE {which}", parameters);
         while (found.Read())
             rows.Add(new(Ids.Of((byte[])found[0]), table, [.. table.Columns.Select(column => found[column.Name])]));
         return rows;

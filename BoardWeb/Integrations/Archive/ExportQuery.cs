@@ -16,9 +16,8 @@ internal static class ExportQuery
           (SELECT {Conversations.Is("e.subject_id")} FROM decision e WHERE e.id = x.subject_id), FALSE)
         """;
 
-    /// <param name="has">Whether the server has a table.</param>
-    public static string Select(Table table, Func<Table, bool> has) =>
-        $"SELECT x.id{string.Concat(table.Columns.Select(c => $", {Value(table, c, has)} AS {c.Name}"))} FROM {table} x";
+    public static string Select(Table table) =>
+        $"SELECT x.id{string.Concat(table.Columns.Select(c => $", {Value(table, c)} AS {c.Name}"))} FROM {table} x";
 
     /// <param name="onlyOwn">Only rows of <c>@owner</c>.</param>
     /// <param name="onlyShared">Leaves out private rows, private conversations, and files that were used only there.</param>
@@ -57,11 +56,11 @@ internal static class ExportQuery
         };
     }
 
-    private static string Value(Table table, Column column, Func<Table, bool> has)
+    private static string Value(Table table, Column column)
     {
         var value = column is { Type: ColumnType.Bytes } or { Form: TextForm.Post }
             ? $"LEFT(x.{column.Name}, {column.Max})"
             : $"x.{column.Name}";
-        return table.Export is { OmitsErased: true } ? value : ErasedContent.Value(table, column.Name, has, value);
+        return table.Export is { OmitsErased: true } ? value : ErasedContent.Value(table, column.Name, value);
     }
 }
