@@ -8,9 +8,6 @@ public sealed record BackupStatus
     /// <summary>More unprotected seconds are a warning.</summary>
     public const int PromisedSeconds = 60;
 
-    /// <summary>The schema step of the first release with automatic backups.</summary>
-    public const int Step = 22;
-
     /// <summary>Each target as the node that knows most about it sees it. The one that protects best is the first.</summary>
     public IReadOnlyList<NodeBackup> Targets { get; init; } = [];
 

@@ -22,7 +22,6 @@ public sealed class SiteTests : IDisposable
         Assert.Contains("use/files/#storage", Read("search/search_index.json"), StringComparison.Ordinal);
         Assert.Contains("<svg", Read("images/compare.svg"), StringComparison.Ordinal);
         Assert.Contains("href=\"../../source/config/aws/three-nodes.yaml.txt\"", Read("start/ec2/index.html"), StringComparison.Ordinal);
-        Assert.Contains("href=\"../operate/backup/\">docs/operate/backup.md", Read("backup/index.html"), StringComparison.Ordinal);
         Assert.Contains("Resources:", Read("source/config/aws/three-nodes.yaml.txt"), StringComparison.Ordinal);
     }
 

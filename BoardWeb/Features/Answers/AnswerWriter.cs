@@ -37,7 +37,7 @@ public sealed class AnswerWriter(
 
     /// <summary>Repeating a call changes nothing.</summary>
     /// <param name="id">A reply in the topic; null for no answer.</param>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> SetAsync(ClaimsPrincipal user, TopicView topic, Guid? id, CancellationToken cancel)
     {
         if (WhyNot(topic, user) is { } refusal)

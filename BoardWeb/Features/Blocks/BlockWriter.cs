@@ -15,7 +15,7 @@ public sealed class BlockWriter(BlockReader reader, WriteBatcher writes, Account
     public const int MaxBlocks = 1000;
 
     /// <summary>Repeating a call changes nothing.</summary>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> SetAsync(ClaimsPrincipal user, Guid person, bool blocked, CancellationToken cancel)
     {
         if (writes.Closed is { } why)

@@ -15,7 +15,7 @@ public sealed class BookmarkWriter(BookmarkTable table, WriteBatcher writes, Pos
     public const int MaxBookmarks = 2000;
 
     /// <summary>Repeating a call changes nothing. Removing needs no access to the post.</summary>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> SetAsync(ClaimsPrincipal user, Guid post, bool saved, CancellationToken cancel)
     {
         if (writes.Closed is { } why)

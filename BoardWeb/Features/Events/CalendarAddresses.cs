@@ -42,7 +42,7 @@ public sealed class CalendarAddresses(BoardDatabase database, WriteBatcher write
         key is { Length: KeyLength } ? (await ReadAsync("x.key_hash = @hash", new { hash = HashOf(key) }, cancel)).FirstOrDefault() : null;
 
     /// <summary>Nothing is written if the person has one. It waits for all nodes, because a program asks one of them at once.</summary>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<WriteResult> CreateAsync(Guid account, CancellationToken cancel)
     {
         if (await OfAsync(account, cancel) is [_, ..])

@@ -64,7 +64,7 @@ public sealed class GroupWriter(
 
     /// <summary>Repeating a change writes nothing. The first id of a creation is that of the group.</summary>
     /// <param name="id">Null for a new group.</param>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have groups yet.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> SaveAsync(ClaimsPrincipal user, Guid? id, GroupBody wanted, CancellationToken cancel)
     {
         if (!user.May(Right.ChangeGroup) && await WhyNotOwnerAsync(user, id, wanted, cancel) is { } forbidden)

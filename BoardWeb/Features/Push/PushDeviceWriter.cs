@@ -9,7 +9,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.Push;
 
 /// <summary>Turns pushes to a device on and off. The page and the API share these rules.</summary>
-/// <remarks>Both throw <see cref="NodeBusyException"/> if the node accepts no writes, or not all members have the table yet.</remarks>
+/// <remarks>Both throw <see cref="NodeBusyException"/> if the node accepts no writes.</remarks>
 public sealed class PushDeviceWriter(PushDevices devices, VapidKeys keys, WriteBatcher writes, NodeSettings settings, TimeProvider time)
 {
     /// <param name="session">The start of the user's session; null for programs, whose subscription counts as a new session.</param>

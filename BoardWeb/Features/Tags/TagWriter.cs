@@ -54,7 +54,7 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
         Parse((IEnumerable<string?>)value, MaxTags) is (var typed, null) && typed.All(name => Has(tags.Known, topic, name));
 
     /// <summary>Replaces the tags of a topic. Only the differences are written, so changes on two sides of a partition add up.</summary>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> SetAsync(ClaimsPrincipal user, TopicView topic, IEnumerable<string?> wanted, CancellationToken cancel)
     {
         if (WhyNot(topic, user) is { } refusal)

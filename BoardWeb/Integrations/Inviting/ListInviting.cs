@@ -48,7 +48,7 @@ public sealed class ListInviting(
 
     /// <summary>The emails get the current language. After a failure, the same list invites only those who are left.</summary>
     /// <param name="text">Markdown for each email, at most <see cref="CoreTables.MaxInvitationText"/> characters; may be empty.</param>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> InviteAsync(
         ClaimsPrincipal user,
         AddressList list,

@@ -24,7 +24,7 @@ public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBa
             : new(Guid.Empty, false, "");
 
     /// <summary>Nothing is written if this changes nothing.</summary>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<WriteResult> ChooseAsync(Guid account, bool enabled, CancellationToken cancel)
     {
         if (writes.Closed is { } why)

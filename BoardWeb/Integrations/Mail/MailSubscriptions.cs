@@ -90,7 +90,7 @@ public sealed class MailSubscriptions(
 
     /// <summary>Nothing is written if this changes nothing.</summary>
     /// <param name="choices">Each kind is one of <see cref="Subscription.All"/>. Null leaves it as it is.</param>
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<WriteResult> ChooseAsync(Guid account, IEnumerable<(string Kind, bool? Enabled)> choices, CancellationToken cancel)
     {
         if (writes.Closed is { } why)

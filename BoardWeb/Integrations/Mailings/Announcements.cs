@@ -80,7 +80,7 @@ public sealed class Announcements(
     public static Guid IdOf(Guid author, string requestKey) =>
         Ids.Of(SHA256.HashData(Encoding.UTF8.GetBytes($"{author:N} {requestKey}"))[..16]);
 
-    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public Task<WriteResult> BeginAsync(Guid id, Guid author, AnnouncementText text, int recipients, params Guid[] files)
     {
         object?[] values = [id, author, text.Group, text.Subject, text.Body, recipients, AnnouncementState.Begun];
