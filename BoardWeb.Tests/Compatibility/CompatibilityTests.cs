@@ -92,7 +92,7 @@ public sealed class CompatibilityTests(MariaDbStage stage)
     {
         var release = new StoredRelease(commit);
         var backup = BackupFile.Open(release.BackupFile, commit, StoredRelease.Passphrase, default);
-        Assert.DoesNotContain(backup.Header.Tables, table => table.Rows == 0);
+        Assert.DoesNotContain(backup.Header.Tables, table => table is { Rows: 0, Name: not "restriction" });
         await using var server = await Server.StartAsync(engine);
         var settings = BoardNode.SettingsFor(server, "n1", server.Folder);
 

@@ -41,7 +41,8 @@ public sealed class ReleaseRecording(MariaDbStage stage, MySqlStage mysql)
         await File.WriteAllBytesAsync(release.ExportFile, await admin.GetByteArrayAsync("/api/v1/export"));
         await target.FinishAsync();
         var backup = await BackUpAsync(release, node);
-        Assert.Equal([], backup.Tables.Where(table => table.Rows == 0).Select(table => table.Table));
+        // The board writes no restrictions.
+        Assert.Equal(["restriction"], backup.Tables.Where(table => table.Rows == 0).Select(table => table.Table));
         Assert.NotEqual(0, backup.Objects);
     }
 

@@ -99,7 +99,7 @@ internal sealed partial class Rights(Step step)
             "act" when row["table_name"] == "held_grant" && row["gives"] == "0" => true,
             "act" => row["account_id"] == Me.Account ? row["maker_id"] == (Me.Giver ?? "") : !Me.IsSignedIn || IsSelf(row["account_id"]),
             // They accompany other rows, which are judged.
-            "mention" or "restriction" or "import_note" => step.Rows.Exists(other => other.Table != row.Table),
+            "mention" or "import_note" => step.Rows.Exists(other => other.Table != row.Table),
             "topic_view" or "notice_date" => false, // only jobs write them, and never a request
             // They only count what was tried or sent.
             "wrong_password" or "used_code" or "mail_log" => true,
