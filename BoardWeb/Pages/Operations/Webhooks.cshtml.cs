@@ -19,7 +19,7 @@ public sealed class WebhooksModel(WebhookReader hooks, WebhookEditor editor, Web
         if (outcome.Result is not { } result)
             return Refused(outcome.Refusal!);
         Remember(result);
-        Secret = Format == WebhookFormat.Json ? secret : null; // chat programs check no signature
+        Secret = Format is null or WebhookFormat.Json ? secret : null; // chat programs check no signature
         return await ShowAsync(null, WebhookOptions.None);
     }
 }
