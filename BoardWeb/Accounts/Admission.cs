@@ -5,8 +5,7 @@ using Connect.BoardWeb.Data.Writes;
 
 namespace Connect.BoardWeb.Accounts;
 
-/// <summary>Gives a new account its standing. One that must confirm its address is stored as an applicant, so that earlier releases take
-/// it for no member either.</summary>
+/// <summary>Gives a new account its standing. One that must confirm its address is stored as an applicant.</summary>
 public sealed class Admission(
     SignUpRules rules,
     InvitationUses uses,

@@ -23,12 +23,12 @@ public sealed class TokenScopes
     /// <summary>The claim type of a scope. A user without such claims has all permissions of the account.</summary>
     public const string ClaimType = "scope";
 
-    /// <summary>Stored for a token without scopes that was held and then confirmed. Earlier releases read it as all scopes.</summary>
+    /// <summary>Stored for a token without scopes that was held and then confirmed.</summary>
     public const string Unrestricted = "read write moderate administer unrestricted";
 
     public static readonly IReadOnlyList<string> All = [Reading, Writing, Moderate, Administer];
 
-    /// <summary>The end is stored like a scope: this prefix, and seconds since 1970. Earlier versions ignore it.</summary>
+    /// <summary>The end is stored like a scope: this prefix, and seconds since 1970.</summary>
     private const string End = "until-";
 
     private TokenScopes(IReadOnlyList<string> names, DateTimeOffset? expiresAt) => (Names, ExpiresAt) = (names, expiresAt);

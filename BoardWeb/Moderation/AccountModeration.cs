@@ -22,7 +22,7 @@ public sealed class AccountModeration(DecisionWriter decisions, SignUpRules sign
             return invalid;
         if (!user.May(Right.GiveRole, account))
             return Refusal.Forbidden(T["RoleNotAllowed"]);
-        // No refusal, because earlier releases accept the call. Its answer says that nothing was decided.
+        // No refusal, because programs rely on the call being accepted. Its answer says that nothing was decided.
         if (account.IsClosed && Standings.RoleHas(role, Right.Ban))
             return await decisions.SaveAsync(user, reason, []);
         var isDemotion = account.Role == Roles.Administrator && role != account.Role;

@@ -7,7 +7,7 @@ using Connect.BoardWeb.Data.Writes;
 namespace Connect.BoardWeb.Moderation;
 
 /// <summary>Extends a <see cref="Removal"/> to accounts that are merged with the removed one while its ban lasts. Each gets decisions of
-/// its own, so readers need not look up merges, and earlier releases hide the same rows.</summary>
+/// its own, so readers need not look up merges.</summary>
 public sealed class MergedRemovals(AccountReader accounts, WriteBatcher writes, TimeProvider time)
 {
     /// <summary>Repeating it changes nothing. Staff is never banned this way, because nobody has checked who may do that.</summary>

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Connect.BoardWeb.Data.KeyRing;
 
 /// <summary>Encrypted texts that expire by the node's time. They have the format of <see cref="ITimeLimitedDataProtector"/>, which
-/// earlier releases use, and which knows only the machine's clock.</summary>
+/// links of earlier releases have, and which knows only the machine's clock.</summary>
 public sealed class ExpiringTokens(IDataProtectionProvider protection, TimeProvider time)
 {
     private const string Format = "Microsoft.AspNetCore.DataProtection.TimeLimitedDataProtector.v1";

@@ -3,8 +3,7 @@ using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
-/// <summary>Says in its id that an edit was made to another person's shared post. Earlier releases take each such edit for a moderator's,
-/// and so show fewer versions. Stored ids have these numbers.</summary>
+/// <summary>Says in its id that an edit was made to another person's shared post. Stored ids have these numbers.</summary>
 public static class CoauthorMark
 {
     /// <summary>It is no moderation.</summary>

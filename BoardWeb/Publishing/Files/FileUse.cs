@@ -6,7 +6,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>A topic or gallery in which somebody used a file (<see cref="FilePlaceReader"/>).</summary>
-/// <param name="Topic">The empty id for a new file. Earlier releases show a file without this row to everybody.</param>
+/// <param name="Topic">The empty id for a new file. A file without this row counts as one of an earlier release.</param>
 public sealed record NewFileUse(Guid Id, Guid File, Guid Topic, Guid Author) : NewRow(Id, CoreTables.FileUse, [File, Topic, Author])
 {
     /// <summary>The maximum number of files of a text whose use is recorded. <see cref="FileMentions"/> finds others.</summary>

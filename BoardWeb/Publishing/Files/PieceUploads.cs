@@ -177,7 +177,7 @@ public sealed class PieceUploads(
     /// <param name="Locations">The state of <see cref="Mp4Locations"/>.</param>
     private sealed record State(OpenUpload Upload, string Name, long Offset, string? Type, byte[] Hash, string? Locations)
     {
-        /// <summary>It is an <see cref="OrdinaryFile"/>. Earlier releases accept its pieces only with the type of its content.</summary>
+        /// <summary>It is an <see cref="OrdinaryFile"/>.</summary>
         public bool IsOrdinary { get; init; }
 
         public FileKind? Kind() =>
