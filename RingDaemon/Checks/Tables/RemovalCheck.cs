@@ -4,6 +4,7 @@ using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Dapper;
 
@@ -12,7 +13,8 @@ namespace Connect.RingDaemon.Checks.Tables;
 /// <summary>Makes it last when an operator deletes a row that the board skips: the row is listed in <see cref="RemovedRows"/>. Otherwise a
 /// node that missed the statement would bring it back. Other rows may come back, because nobody was told to delete them.</summary>
 /// <param name="database">This node's server.</param>
-public sealed class RemovalCheck(Database database, LogWatch log, RingAgent agent, IAudit audit, TimeProvider time) : INodeCheck
+public sealed class RemovalCheck(Database database, LogWatch log, RingAgent agent, IMembership membership, IAudit audit, TimeProvider time)
+    : INodeCheck
 {
     /// <summary>The board names 20 rows at a time.</summary>
     private const int MaxWatched = 10_000;
@@ -37,7 +39,7 @@ public sealed class RemovalCheck(Database database, LogWatch log, RingAgent agen
 
     public async Task<CheckResult> RunAsync(CancellationToken cancel)
     {
-        if (!agent.Report.Writable)
+        if (!agent.Report.Writable || membership.Current.SchemaStep < BoardSchema.Floor)
             return CheckResult.Passed;
         foreach (var row in _watched.Keys.Where(row => log.HadDeletion(row.Table, AfterDeletion)))
             await database.RunAsync(connection => ListIfGone(connection, row), Deadline, cancel);
