@@ -6,7 +6,7 @@ using Connect.Node.Settings;
 namespace Connect.Backup.Chains;
 
 /// <summary>The name of a file with a <see cref="Succession"/> in the folder of one ring. The file is encrypted with that ring's
-/// <see cref="ChainKey"/> under this name, so no damaged or foreign file counts as a decision. Earlier releases ignore it.</summary>
+/// <see cref="ChainKey"/> under this name, so no damaged or foreign file counts as a decision.</summary>
 /// <param name="Order">That of the decision.</param>
 /// <param name="Writer">The ring that holds the decision.</param>
 /// <param name="Tag">That of the key.</param>

@@ -18,7 +18,7 @@ internal static class AddressChecks
         if (faults.Count == 0 && plan.RingNeedsAddress && (plan.IsNew || plan.Moves) && await NewsAsync(plan, cancel) is { } news)
         {
             faults.Add(
-                $"{news}. The ring would refuse this node, because a member has an older release or no certificate. "
+                $"{news}. The ring would refuse this node, because a member has no certificate. "
                     + "Run connect upgrade on a member first."
             );
         }

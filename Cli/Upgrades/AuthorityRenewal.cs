@@ -24,7 +24,8 @@ internal sealed class AuthorityRenewal(RingConnection ring, IRingProgress progre
             "each other node: fetch it, and use it without a restart",
         ];
         // After the end of the old one, no daemon can be asked.
-        var members = CertificateUpkeep.AuthorityEnds > DateTimeOffset.UtcNow ? await CheckedMembersAsync(cancel) : null;
+        var members =
+            CertificateUpkeep.AuthorityEnds > DateTimeOffset.UtcNow ? await UpgradeMembers.FindAsync(ring, FetchTakes, cancel) : null;
         if (dryRun)
             return new(false, "Nothing was changed.", steps);
         var end = await new CertificateUpkeep(progress).RenewAuthorityAsync(cancel);
@@ -44,16 +45,6 @@ internal sealed class AuthorityRenewal(RingConnection ring, IRingProgress progre
         return remaining.Count == 0
             ? new(true, $"{message} on all nodes. Replace your own copies of {NodeCertificate.AuthorityFile}.", steps)
             : new(false, $"{message}, but not on all nodes. The old one works until it ends.", steps) { Remaining = remaining };
-    }
-
-    /// <summary>An earlier release would not fetch the new authority, and its peers would take it for another board.</summary>
-    private async Task<UpgradeMembers> CheckedMembersAsync(CancellationToken cancel)
-    {
-        var members = await UpgradeMembers.FindAsync(ring, FetchTakes, cancel);
-        var reports = await members.ReportsAsync(cancel);
-        return reports.FirstOrDefault(node => node.StartId is null && (node.IsForeground || node.Installer is not null)) is { } old
-            ? throw new UpgradeException($"{old.Name} runs {old.Version}, which cannot do this. Nothing was changed. Upgrade it first.")
-            : members;
     }
 
     private static async Task<string?> FaultAsync(UpgradeMembers members, string name, DateTimeOffset end, CancellationToken cancel)

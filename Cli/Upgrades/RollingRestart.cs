@@ -30,8 +30,7 @@ internal sealed class RollingRestart(UpgradeMembers members, LocalInstaller? loc
             throw new UpgradeException($"An upgrade is unfinished. Nothing was changed. Run first: {members.Commands.Verb("upgrade")}");
         if (local is null && nodes.FirstOrDefault(node => node.StartId is null && names.Contains(node.Name)) is { } unable)
             throw new UpgradeException(
-                $"{unable.Name} was set up by hand, or runs a release without this command. Nothing was changed. "
-                    + "Name only the other nodes, and restart its programs yourself."
+                $"{unable.Name} was set up by hand. Nothing was changed. Name only the other nodes, and restart its programs yourself."
             );
         var interrupted = members.Names.FirstOrDefault(name => name == journal.Node);
         if (interrupted is null)

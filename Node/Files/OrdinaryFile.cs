@@ -2,8 +2,8 @@ using System.Text;
 
 namespace Connect.Node.Files;
 
-/// <summary>Everyday formats that keep their ending if their content fits it. They are stored as <see cref="FileKind.Other"/>, which
-/// earlier releases serve and import too. None is a program or a web page, or a picture or video with its location.</summary>
+/// <summary>Everyday formats that keep their ending if their content fits it. They are stored as <see cref="FileKind.Other"/>.
+/// None is a program or a web page, or a picture or video with its location.</summary>
 /// <param name="Endings">In lower case, with spaces between them.</param>
 /// <param name="Beginnings">The first bytes of such a content, in Latin-1.</param>
 public sealed record OrdinaryFile(string Endings, params string[] Beginnings)

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Connect.Node.Mail;
 
 /// <summary>Names one notification where relays leave it alone: as its last reference. The other references
-/// have secrets too, but those are of earlier posts. Releases that know no marks find the secret in it.</summary>
+/// have secrets too, but those are of earlier posts.</summary>
 /// <param name="SentAt">An id from the time of sending. It is not signed, because it protects only the person who replies.</param>
 public sealed partial record ReplyMark(ReplySecret Secret, Guid SentAt)
 {

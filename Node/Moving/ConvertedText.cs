@@ -6,7 +6,7 @@ using Connect.Node.Database;
 namespace Connect.Node.Moving;
 
 /// <summary>A better conversion of an imported post is an edit whose id directly follows that of the text that it replaces. So it has the
-/// time of that text, and each edit by a person wins over it. Earlier releases show it as an edit.</summary>
+/// time of that text, and each edit by a person wins over it.</summary>
 public static class ConvertedText
 {
     /// <summary>Distances in the second half of an id. The further posts of a long email lie within the first step.</summary>

@@ -25,7 +25,7 @@ public sealed record ChecksumReport(
     /// <summary>Most rows that are named.</summary>
     public const int MaxDifferences = 1000;
 
-    /// <summary>Members that were not asked, because they or their database servers are down. Empty from an earlier release.</summary>
+    /// <summary>Members that were not asked, because they or their database servers are down.</summary>
     public IReadOnlyList<string> NotCompared { get; init; } = [];
 
     /// <summary>A sentence that names <see cref="NotCompared"/>; null if there are none.</summary>

@@ -5,8 +5,7 @@ namespace Connect.RingDaemon.Tests.Checks;
 
 public sealed class ClockDifferenceTests
 {
-    /// <summary>Packets need some milliseconds, so some are too old before the clocks differ by 30 s. A node that sees no other member
-    /// because of that must not take the others out of the load balancer.</summary>
+    /// <summary>Packets need some milliseconds, so some are too old before the clocks differ by 30 s.</summary>
     [Theory]
     [InlineData(28, false)]
     [InlineData(-29.9, true)]

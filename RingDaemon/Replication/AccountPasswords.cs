@@ -82,9 +82,6 @@ public sealed class AccountPasswords(DatabaseSettings settings, Account daemon)
         return RunAsync(
             connection =>
             {
-                // The procedure does this too, but an older version may have created it.
-                if (login == daemon)
-                    connection.Execute("SET SESSION sql_log_bin = 0");
                 Set(connection, procedure, account.User, account.Password);
                 return true;
             },

@@ -50,7 +50,7 @@ public sealed class RenewalState
     /// <summary>So many attempts in a row have failed that an operator must act.</summary>
     public bool KeepsFailing => Failures >= LastingFailures;
 
-    /// <summary>The failed attempts in a row. Earlier releases do not count them.</summary>
+    /// <summary>The failed attempts in a row.</summary>
     private int Failures =>
         int.TryParse(_attempt?.Values.GetValueOrDefault("failures"), NumberStyles.None, CultureInfo.InvariantCulture, out var count)
             ? count

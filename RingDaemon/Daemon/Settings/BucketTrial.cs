@@ -12,7 +12,7 @@ public static class BucketTrial
     /// <summary>For a whole trial. The browser waits 80 s for three of them.</summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
-    /// <summary>The bucket can be used, but <see cref="Bucket.VersionsStay"/>. Earlier releases take it for a plain success.</summary>
+    /// <summary>The bucket can be used, but <see cref="Bucket.VersionsStay"/>.</summary>
     public static readonly Trial KeepsVersions = new(Fault: null, Cause: "keeps-versions");
 
     /// <summary>Below the deadline of a check of the node.</summary>

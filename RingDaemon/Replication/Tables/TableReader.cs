@@ -10,7 +10,7 @@ public static class TableReader
     /// <summary>Returns the table and the name of each trigger in the board's schema.</summary>
     public const string TriggerProcedure = "list_triggers";
 
-    /// <summary>The errors of a server that an older version started: no such procedure, no right to call it.</summary>
+    /// <summary>The errors after somebody has removed it: no such procedure, no right to call it.</summary>
     private const int NoProcedure = 1305,
         NoRightToCall = 1370;
 
