@@ -31,18 +31,50 @@ public sealed class DelegationTests
         Assert.Equal(expected, await FindingsAsync(Right + record, "example.test"));
 
     [Fact]
-    public async Task Without_dig_nothing_counts_as_checked()
+    public async Task An_international_name_is_checked_in_its_ASCII_form()
     {
-        var findings = await new Delegation(Plan, new("/missing/dig")).FindingsAsync(null, TestContext.Current.CancellationToken);
-        Assert.Contains("bind9-dnsutils", Assert.Single(findings), StringComparison.Ordinal);
+        var plan = Plan with { Settings = new("xn--brse-5qa.example.test") { Resolver = "127.0.0.1" } };
+        Assert.Empty(await FindingsAsync(Right.Replace("board", "xn--brse-5qa", StringComparison.Ordinal), null, plan));
     }
 
-    private static async Task<IReadOnlyList<string>> FindingsAsync(string records, string? alias)
+    [Fact]
+    public async Task Without_an_answer_nothing_counts_as_checked()
+    {
+        var findings = await new Delegation(Plan, FreePorts.Next()).FindingsAsync(null, TestContext.Current.CancellationToken);
+        Assert.EndsWith("so the delegation is unknown", Assert.Single(findings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_member_must_answer_over_UDP_and_TCP_with_the_members_of_the_ring()
+    {
+        var port = FreePorts.Next();
+        Assert.Equal(
+            [
+                "127.0.0.11 does not answer for board.example.test on UDP port 53",
+                "127.0.0.11 does not answer for board.example.test on TCP port 53",
+            ],
+            await OfFirstAsync(Plan)
+        );
+        await using var member = new TestNameServer("127.0.0.11", port);
+        await member.StartAsync(Plan);
+        Assert.Empty(await OfFirstAsync(Plan));
+        Assert.Equal(
+            ["The name server at 127.0.0.11 has other members than the ring"],
+            await OfFirstAsync(Plan with { Members = GdnsdTests.Members })
+        );
+
+        async Task<IEnumerable<string>> OfFirstAsync(DnsPlan plan) =>
+            (await new Delegation(plan, port).FindingsOfAsync(Plan.Members, TestContext.Current.CancellationToken)).Where(finding =>
+                finding.Contains("port 53", StringComparison.Ordinal) || finding.Contains("name server", StringComparison.Ordinal)
+            );
+    }
+
+    private static async Task<IReadOnlyList<string>> FindingsAsync(string records, string? alias, DnsPlan? plan = null)
     {
         var port = FreePorts.Next();
         await using var parent = new TestNameServer("127.0.0.1", port);
         await parent.StartParentAsync(records);
-        var delegation = new Delegation(Plan, new($"{await TestNameServer.ProgramsAsync()}/dig", port));
+        var delegation = new Delegation(plan ?? Plan, port);
         return await delegation.FindingsAsync(alias, TestContext.Current.CancellationToken);
     }
 }

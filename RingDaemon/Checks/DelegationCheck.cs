@@ -34,7 +34,7 @@ public sealed class DelegationCheck(NodeSettings settings, DnsKeeper dns, DnsCom
         if (subject == _askedFor && time.GetElapsedTime(_askedAt) < (_last.Warnings.Count + away.Count == 0 ? AskEvery : AskEvery / 3))
             return _last;
         var replaced = Task.WhenAll(away.Select(member => ReplacedAsync(plan, member, commands, cancel)));
-        var ports = new Delegation(plan, new()).FindingsOfAsync(isFirst && serving.Count > 1 ? [.. serving.Skip(1)] : [serving[0]], cancel);
+        var ports = new Delegation(plan).FindingsOfAsync(isFirst && serving.Count > 1 ? [.. serving.Skip(1)] : [serving[0]], cancel);
         var delegation = isFirst ? await FindingsAsync(plan, cancel) : [];
         _last = new(
             [.. (await replaced).OfType<RingProblem>()],
@@ -63,7 +63,7 @@ public sealed class DelegationCheck(NodeSettings settings, DnsKeeper dns, DnsCom
         limit.CancelAfter(NodeChecks.Deadline * 0.8);
         try
         {
-            return await new Delegation(plan, new()).FindingsAsync(dnsCommands.AliasOf(plan.Settings), limit.Token);
+            return await new Delegation(plan).FindingsAsync(dnsCommands.AliasOf(plan.Settings), limit.Token);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

@@ -1,16 +1,21 @@
-using Connect.RingDaemon.Replication;
+using System.Net;
+using Connect.Node.Settings;
+using DnsClient;
+using DnsClient.Protocol;
 
 namespace Connect.RingDaemon.Daemon;
 
 /// <summary>Compares the parent zone with the members. It asks the parent's own servers, because a resolver would repeat what the
 /// members say about themselves.</summary>
-public sealed class Delegation(DnsPlan plan, Dig dig)
+public sealed class Delegation(DnsPlan plan, int port = DnsSettings.UsualPort)
 {
     /// <summary>So many servers of the parent zone are asked. A top-level domain has a dozen.</summary>
     private const int MaxParents = 2;
 
-    private static readonly string[] AddressTypes = ["A", "AAAA"];
-    private static readonly string[] Directly = ["+norecurse"];
+    /// <summary>For each of the two attempts of a query.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    private static readonly QueryType[] AddressTypes = [QueryType.A, QueryType.AAAA];
 
     private string Name => $"{plan.Settings.Name}.";
 
@@ -27,17 +32,18 @@ public sealed class Delegation(DnsPlan plan, Dig dig)
         return [.. await AllAsync([.. some.Checkable().Select(address => OfMemberAsync(address, cancel))]), .. await ports];
     }
 
-    private static async Task<IReadOnlyList<string>> AllAsync(Task<string[]>[] parts)
-    {
-        try
-        {
-            return [.. (await Task.WhenAll(parts)).SelectMany(part => part).Distinct()];
-        }
-        catch (ToolException e)
-        {
-            return [$"The check needs dig (on Debian: apt-get install bind9-dnsutils). {e.Message.Trim().TrimEnd('.')}"];
-        }
-    }
+    private static async Task<IReadOnlyList<string>> AllAsync(Task<string[]>[] parts) =>
+        [.. (await Task.WhenAll(parts)).SelectMany(part => part).Distinct()];
+
+    /// <summary>The <c>Value</c> of a record's name is in Unicode, and its <c>Original</c> as the server has sent it.</summary>
+    private static IEnumerable<DnsResourceRecord> RecordsOf(IDnsQueryResponse answer, string name) =>
+        answer.AllRecords.Where(record => record.DomainName.Original.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    private static string[] ServersOf(IDnsQueryResponse answer, string name) =>
+        [.. RecordsOf(answer, name).NsRecords().Select(record => record.NSDName.Value.ToLowerInvariant()).Distinct()];
+
+    private static string[] AddressesIn(IEnumerable<DnsResourceRecord> records) =>
+        [.. records.OfType<AddressRecord>().Select(record => record.Address.ToString()).Distinct()];
 
     private async Task<string[]> OfParentAsync(CancellationToken cancel)
     {
@@ -52,9 +58,9 @@ public sealed class Delegation(DnsPlan plan, Dig dig)
     {
         for (var above = Name.Split('.', 2)[1]; above.Length > 0; above = above.Split('.', 2)[1])
         {
-            if (await dig.AskAsync(plan.Settings.Resolver, above, "NS", [], cancel) is not { Status: "NOERROR" or "NXDOMAIN" } answer)
+            if (await AskAsync(null, above, QueryType.NS, cancel) is not { } answer)
                 break;
-            if (answer.Of(above, "NS") is { Length: > 0 } hosts)
+            if (ServersOf(answer, above) is { Length: > 0 } hosts)
                 return hosts;
         }
         return [];
@@ -65,16 +71,16 @@ public sealed class Delegation(DnsPlan plan, Dig dig)
     {
         if ((await ResolveAsync(host, cancel)).FirstOrDefault(DnsPlan.HasRoute) is not { } server)
             return null;
-        if (await dig.AskAsync(server, Name, "NS", Directly, cancel) is not { Status: "NOERROR" or "NXDOMAIN" } referral)
+        if (await AskAsync(server, Name, QueryType.NS, cancel) is not { } referral)
             return null;
-        if (referral.Of(Name, "NS") is not { Length: > 0 } servers)
+        if (ServersOf(referral, Name) is not { Length: > 0 } servers)
             return [$"The parent zone has no NS records for {plan.Settings.Name}"];
         // Only the addresses count, so the operator may choose names outside of the delegated one.
         var addresses = await Task.WhenAll(
-            servers.Select(async name => IsInside(name) ? referral.Of(name, AddressTypes) : await ResolveAsync(name, cancel))
+            servers.Select(async name => IsInside(name) ? AddressesIn(RecordsOf(referral, name)) : await ResolveAsync(name, cancel))
         );
         var findings = Differences(servers.Zip(addresses).ToDictionary()).ToList();
-        if ((await dig.AskAsync(server, Name, "DS", Directly, cancel))?.Of(Name, "DS") is { Length: > 0 })
+        if (await AskAsync(server, Name, QueryType.DS, cancel) is { } signed && RecordsOf(signed, Name).OfType<DsRecord>().Any())
             findings.Add($"Remove the DS record of {plan.Settings.Name}, because the nodes do not sign their answers");
         return [.. findings];
     }
@@ -106,14 +112,14 @@ public sealed class Delegation(DnsPlan plan, Dig dig)
     private async Task<string[]> OfMemberAsync(string address, CancellationToken cancel)
     {
         var servers = plan.Records().Where(record => record.Type == "NS").Select(record => record.Value).ToHashSet();
-        async Task<string?> FaultAsync(string protocol, string option) =>
-            await dig.AskAsync(address, Name, "NS", [.. Directly, option], cancel) switch
+        async Task<string?> FaultAsync(string protocol) =>
+            await AskAsync(address, Name, QueryType.NS, cancel, overTcp: protocol == "TCP") switch
             {
-                { IsAuthoritative: true } answer when servers.SetEquals(answer.Of(Name, "NS")) => null,
-                { IsAuthoritative: true } => $"The name server at {address} has other members than the ring",
+                { Header.HasAuthorityAnswer: true } answer when servers.SetEquals(ServersOf(answer, Name)) => null,
+                { Header.HasAuthorityAnswer: true } => $"The name server at {address} has other members than the ring",
                 _ => $"{address} does not answer for {plan.Settings.Name} on {protocol} port 53",
             };
-        return [.. (await Task.WhenAll(FaultAsync("UDP", "+notcp"), FaultAsync("TCP", "+tcp"))).OfType<string>()];
+        return [.. (await Task.WhenAll(FaultAsync("UDP"), FaultAsync("TCP"))).OfType<string>()];
     }
 
     private async Task<string[]> OfAliasAsync(string? alias, CancellationToken cancel) =>
@@ -123,9 +129,42 @@ public sealed class Delegation(DnsPlan plan, Dig dig)
 
     private async Task<string[]> ResolveAsync(string name, CancellationToken cancel)
     {
-        string[] answerOnly = ["+noadditional"];
-        var answers = await Task.WhenAll(AddressTypes.Select(type => dig.AskAsync(plan.Settings.Resolver, name, type, answerOnly, cancel)));
-        var records = answers.SelectMany(answer => answer?.Records ?? []);
-        return [.. records.Where(record => AddressTypes.Contains(record.Type)).Select(record => record.Value)];
+        var answers = await Task.WhenAll(AddressTypes.Select(type => AskAsync(null, name, type, cancel)));
+        return AddressesIn(answers.SelectMany(answer => answer?.Answers ?? []));
+    }
+
+    /// <param name="server">An IP address, which is asked without recursion; null for the resolver.</param>
+    /// <returns>Null if the server does not answer, or with another error than an unknown name.</returns>
+    private async Task<IDnsQueryResponse?> AskAsync(
+        string? server,
+        string name,
+        QueryType type,
+        CancellationToken cancel,
+        bool overTcp = false
+    )
+    {
+        // The library's usual search for resolvers needs netlink, which the daemon's service forbids. This one reads resolv.conf.
+        NameServer[] servers = (server ?? plan.Settings.Resolver) is { } address
+            ? [new(IPAddress.Parse(address), port)]
+            : [.. NameServer.ResolveNameServersNative().DefaultIfEmpty(new(IPAddress.Loopback))];
+        var options = new LookupClientOptions(servers)
+        {
+            Recursion = server is null,
+            UseTcpOnly = overTcp,
+            Timeout = Timeout,
+            Retries = 1,
+            UseRandomNameServer = false,
+            ContinueOnEmptyResponse = false,
+        };
+        try
+        {
+            var answer = await new LookupClient(options).QueryAsync(name, type, cancellationToken: cancel);
+            return answer.Header.ResponseCode is DnsHeaderResponseCode.NoError or DnsHeaderResponseCode.NotExistentDomain ? answer : null;
+        }
+        catch (Exception e) when (e is DnsResponseException or DnsResponseParseException or DnsXidMismatchException or ArgumentException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            return null;
+        }
     }
 }

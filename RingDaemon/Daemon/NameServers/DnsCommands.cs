@@ -47,7 +47,7 @@ public sealed class DnsCommands(
         if (dns.Settings is not { } current)
             return Off;
         var plan = dns.PlanWith(current);
-        var delegation = new Delegation(plan, new()).FindingsAsync(AliasOf(current), cancel);
+        var delegation = new Delegation(plan).FindingsAsync(AliasOf(current), cancel);
         // No machine sees its own firewall.
         var other = exchange
             .Others.Take(1)
@@ -73,7 +73,7 @@ public sealed class DnsCommands(
         if (dns.Settings is not { } current)
             return null;
         var plan = dns.PlanWith(current);
-        return new(plan.Checkable(), await new Delegation(plan, new()).FindingsOfAsync(plan.Members, cancel));
+        return new(plan.Checkable(), await new Delegation(plan).FindingsOfAsync(plan.Members, cancel));
     }
 
     public async Task<DnsReport> TurnOnAsync(DnsChange change, CancellationToken cancel)

@@ -39,9 +39,7 @@ public static class Gdnsd
     {
         if (plan.Listen.Count == 0)
             return $"no public address is known. Name it: connect dns on --address {node}=ADDRESS";
-        return Program is null
-            ? "gdnsd is not installed. On Debian, run: systemctl mask gdnsd; apt-get install gdnsd bind9-dnsutils"
-            : PortFault(plan);
+        return Program is null ? "gdnsd is not installed. On Debian, run: systemctl mask gdnsd; apt-get install gdnsd" : PortFault(plan);
     }
 
     /// <summary>Lets gdnsd read the files of a plan.</summary>
