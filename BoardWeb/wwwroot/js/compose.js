@@ -9,7 +9,7 @@ function make(tag, className, textContent = '') {
 }
 
 const board = import(document.querySelector('script[src^="/js/board.js"]').src);
-export const request = async (address, options) => ((await board).request ?? fetch)(address, options);
+export const request = async (address, options) => (await board).request(address, options);
 
 // Sends a request with the key of the form. It fails if the session has ended.
 const send = (form, what, fields, options) => request(`/write/${what}`, {

@@ -7,7 +7,7 @@
  * @property {Reply | null} reply
  */
 /** @typedef {{ html: string, formKey: string, draftVersion: number, notice: string | null, following: string | null }} Reply */
-/** @typedef {{ shown(): HTMLElement[], at(post: Element): string, goAhead?(): void }} Reading See reading.js. */
+/** @typedef {{ shown(): HTMLElement[], at(post: Element): string, goAhead(): void }} Reading See reading.js. */
 
 /** @type {typeof import('./request.js')} */
 const requests = await import(`${document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href')}`);
@@ -84,7 +84,7 @@ function skipUnread(posts, reply) {
     readOn.dataset.at = reading.at(next);
     readOn.querySelector('a')?.setAttribute('href', `?at=${next.dataset.id}#${next.id}`);
   }
-  reading.goAhead?.();
+  reading.goAhead();
 }
 
 /** @param {string} state The word for a topic that the reader follows. */
