@@ -7,7 +7,7 @@ using Dapper;
 namespace Connect.BoardWeb.Features.Documents;
 
 /// <summary>Shows a file to the readers of a collection while a document has the address that the file's owner wrote there.</summary>
-public sealed class DocumentFiles(Collections collections, DocumentStore store, FileMentions mentions, KnownFiles files) : IFileDisplay
+public sealed class DocumentFiles(Collections collections, BoardDatabase database, FileMentions mentions, KnownFiles files) : IFileDisplay
 {
     /// <summary>The number of keys of a collection that are checked for one file: those that got its address last.</summary>
     private const int MaxKeys = 1000;
@@ -52,6 +52,6 @@ public sealed class DocumentFiles(Collections collections, DocumentStore store, 
             owner = Ids.Bytes(file.AuthorId),
             link = $"%/f/{file.Id}%",
         };
-        return store.Rows.ReadAsync(c => c.ExecuteScalar<bool>(IsShown, DocumentRows.Parameters(keys.Key, values)), cancel);
+        return database.ReadAsync(c => c.ExecuteScalar<bool>(IsShown, DocumentRows.Parameters(keys.Key, values)), cancel);
     }
 }

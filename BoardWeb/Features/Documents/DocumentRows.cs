@@ -11,7 +11,7 @@ using Dapper;
 namespace Connect.BoardWeb.Features.Documents;
 
 /// <summary>Reads rows of the table <c>document</c> as revisions.</summary>
-internal sealed class DocumentRows(BoardDatabase database, SkippedRows skipped)
+internal sealed class DocumentRows(SkippedRows skipped)
 {
     /// <summary>A revision that a <see cref="Removal"/> covers reads as a deletion.</summary>
     public static readonly string Columns =
@@ -33,9 +33,6 @@ internal sealed class DocumentRows(BoardDatabase database, SkippedRows skipped)
     public static string LatestOfKeys(string which, int limit) =>
         $"SELECT doc_key, {RowOrder.Latest("id")} AS id FROM {ByKey} WHERE {OfCollection} AND {which} "
         + $"GROUP BY doc_key ORDER BY doc_key LIMIT {limit}";
-
-    public Task<TResult> ReadAsync<TResult>(Func<DbConnection, TResult> query, CancellationToken cancel) =>
-        database.ReadAsync(query, cancel);
 
     public static DynamicParameters Parameters(string collection, object others)
     {

@@ -17,15 +17,7 @@ internal static class DocumentScan
     private const int MaxCheckedBytes = 32 << 20;
 
     /// <param name="among">Only these keys are searched; null for all.</param>
-    public static Task<DocumentPage> ListAsync(
-        DocumentRows rows,
-        string collection,
-        DocumentQuery query,
-        CancellationToken cancel,
-        IReadOnlyList<string>? among = null
-    ) => rows.ReadAsync(c => List(rows, c, collection, query, among), cancel);
-
-    private static DocumentPage List(
+    public static DocumentPage List(
         DocumentRows rows,
         DbConnection connection,
         string collection,

@@ -35,19 +35,24 @@ public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, S
 
     private readonly KeyLocks _locks = new();
 
-    internal DocumentRows Rows { get; } = new(database, skipped);
+    internal DocumentRows Rows { get; } = new(skipped);
 
     /// <summary>The current revision; null if there is none.</summary>
     public async Task<Document?> FindAsync(string collection, string key, CancellationToken cancel) =>
         IfExists(await LatestAsync(collection, key, cancel));
 
-    public Task<DocumentPage> ListAsync(string collection, DocumentQuery query, CancellationToken cancel) =>
-        DocumentScan.ListAsync(Rows, collection, query, cancel);
+    /// <param name="among">Only these keys are searched; null for all.</param>
+    public Task<DocumentPage> ListAsync(
+        string collection,
+        DocumentQuery query,
+        CancellationToken cancel,
+        IReadOnlyList<string>? among = null
+    ) => database.ReadAsync(c => DocumentScan.List(Rows, c, collection, query, among), cancel);
 
     /// <summary>The revisions of a key since the collection was last cleared, latest first.</summary>
     /// <param name="before">Only earlier revisions; null for the latest ones.</param>
     public Task<List<Document>> RevisionsAsync(string collection, string key, Guid? before, int limit, CancellationToken cancel) =>
-        Rows.ReadAsync(
+        database.ReadAsync(
             c =>
                 Rows.Query(
                     c,
@@ -90,7 +95,7 @@ public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, S
             ({Columns} WHERE {OfCollection} AND doc_key = @key ORDER BY {RowOrder.LatestFirst("id")} LIMIT 1)
             UNION ALL ({Columns} WHERE {OfCollection} AND doc_key = '' ORDER BY {RowOrder.LatestFirst("id")} LIMIT 1)
             """;
-        return RowOrder.Latest(await Rows.ReadAsync(c => Rows.Query(c, sql, collection, new { key }), cancel), d => d.Revision);
+        return RowOrder.Latest(await database.ReadAsync(c => Rows.Query(c, sql, collection, new { key }), cancel), d => d.Revision);
     }
 
     /// <param name="latest">See <see cref="DocumentChange.Record"/>.</param>

@@ -13,7 +13,7 @@ public sealed record Conflict(string Key, Guid Revision, Guid ReplacedBy, Guid? 
 
 /// <summary>Finds conflicts from rows alone, so all nodes show the same. A revision is in conflict if the next one of its key is
 /// conditional, and no row of <see cref="ParentTable"/> names it. Of a series of lost changes, that is only the last one.</summary>
-public sealed class Conflicts(DocumentStore store, WriteBatcher writes)
+public sealed class Conflicts(BoardDatabase database, DocumentStore store, WriteBatcher writes)
 {
     /// <summary>The number of revisions that are checked whenever a document is read.</summary>
     public const int MaxRecent = 100;
@@ -28,7 +28,7 @@ public sealed class Conflicts(DocumentStore store, WriteBatcher writes)
 
     /// <summary>The conflicts among the latest <see cref="MaxRecent"/> revisions of a document, earliest first.</summary>
     public Task<List<Conflict>> RecentAsync(string collection, string key, CancellationToken cancel) =>
-        store.Rows.ReadAsync(
+        database.ReadAsync(
             c =>
             {
                 var rows = Read(c, $"AND doc_key = @key ORDER BY id DESC LIMIT {MaxRecent}", collection, new { key });
@@ -49,7 +49,7 @@ public sealed class Conflicts(DocumentStore store, WriteBatcher writes)
         int limit,
         CancellationToken cancel
     ) =>
-        store.Rows.ReadAsync<(List<Conflict>, Guid?)>(
+        database.ReadAsync<(List<Conflict>, Guid?)>(
             c =>
             {
                 const string KeyOfStart = "SELECT doc_key FROM document WHERE id = @first AND collection = @collection";
@@ -74,7 +74,7 @@ public sealed class Conflicts(DocumentStore store, WriteBatcher writes)
         return conflicts.Count == 0
             ? []
             : (
-                await store.Rows.ReadAsync(c => store.Rows.Query(c, $"{Columns} WHERE d.id IN @ids", collection, parameters), cancel)
+                await database.ReadAsync(c => store.Rows.Query(c, $"{Columns} WHERE d.id IN @ids", collection, parameters), cancel)
             ).ToDictionary(document => document.Revision);
     }
 
@@ -83,7 +83,7 @@ public sealed class Conflicts(DocumentStore store, WriteBatcher writes)
     public async Task<WriteResult?> ResolveAsync(string collection, string key, Guid revision, CancellationToken cancel)
     {
         var parameters = new { key, first = Ids.Bytes(revision) };
-        var found = await store.Rows.ReadAsync(
+        var found = await database.ReadAsync(
             c => Find(c, Read(c, "AND doc_key = @key AND id >= @first ORDER BY id LIMIT 2", collection, parameters)),
             cancel
         );

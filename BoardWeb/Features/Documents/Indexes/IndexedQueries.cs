@@ -25,8 +25,7 @@ internal sealed class IndexedQueries(DocumentIndexer indexer, DocumentStore stor
         {
             if (await FindAsync(file, collection, query, count, cancel) is not { } found)
                 return null;
-            var page =
-                found.Keys.Count == 0 ? new([], null) : await DocumentScan.ListAsync(store.Rows, collection, query, cancel, found.Keys);
+            var page = found.Keys.Count == 0 ? new([], null) : await store.ListAsync(collection, query, cancel, found.Keys);
             if (page.Next is not null || found.Keys.Count < count || count == MaxCandidates)
                 return page with { Next = page.Next ?? found.Next };
         }
