@@ -57,8 +57,6 @@ public sealed class AccountClosing(
             return refusal;
         if (by != account.Id && await decisions.LocksOutAsync(user, account.Id, cancel))
             return new Refusal(StatusCodes.Status409Conflict, [("name", T["Closing.LocksOut"])]);
-        if (writes.Closed is { } closed)
-            throw new NodeBusyException(closed);
 
         var signedIn = await accounts.SignedInThroughAsync(account.Id, cancel);
         var blocked = await identities.OfClosingAsync(account, cancel);

@@ -93,8 +93,6 @@ public sealed class DemoRemoval(
     /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<WriteResult> RemoveAsync(ClaimsPrincipal user, DemoPlan plan, CancellationToken cancel)
     {
-        if (writes.Closed is { } why)
-            throw new NodeBusyException(why);
         var by = Identity.AccountOf(user)!.Value;
         var result = await writes.WriteAsync(
             new(next => [.. plan.Changes.Select(c => new NewDecision(next(), c.Subject, c.Property, c.Value, by, DemoRows.Removed))])

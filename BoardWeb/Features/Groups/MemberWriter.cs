@@ -92,8 +92,6 @@ public sealed class MemberWriter(GroupDirectory groups, PeopleList people, MoreR
             .ToList();
         if (rows.Count == 0)
             return new(0, 0, await writes.WriteAsync(Write.Nothing));
-        if (writes.Closed is { } why)
-            throw new NodeBusyException(why);
         var joined = rows.Count(row => row.IsPresent);
         var logged = $"{joined} {rows.Count - joined}{(rows is [var only] ? $" {only.Account}" : "")}";
         var known = groups.Known.Find(group);

@@ -56,10 +56,6 @@ public sealed class TagModeration(TagDirectory tags, DecisionWriter decisions, W
         return isFound ? Refusal.OfFields(("reason", PostRules.Reason(reason))) : Refusal.NotFound(missing ?? T["Tags.NotFound"]);
     }
 
-    private Task<WriteResult> DecideAsync(ClaimsPrincipal user, string? reason, Change change)
-    {
-        if (writes.Closed is { } why)
-            throw new NodeBusyException(why);
-        return decisions.DecideAsync(user, reason, [change with { After = tags.Known.LatestChange }]);
-    }
+    private Task<WriteResult> DecideAsync(ClaimsPrincipal user, string? reason, Change change) =>
+        decisions.DecideAsync(user, reason, [change with { After = tags.Known.LatestChange }]);
 }

@@ -27,8 +27,6 @@ public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBa
     /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<WriteResult> ChooseAsync(Guid account, bool enabled, CancellationToken cancel)
     {
-        if (writes.Closed is { } why)
-            throw new NodeBusyException(why);
         var latest = await OfAsync(account, cancel);
         if (latest.Id != Guid.Empty && latest.Enabled == enabled)
             return await writes.WriteAsync(Write.Nothing);

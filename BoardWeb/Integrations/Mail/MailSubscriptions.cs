@@ -93,8 +93,6 @@ public sealed class MailSubscriptions(
     /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<WriteResult> ChooseAsync(Guid account, IEnumerable<(string Kind, bool? Enabled)> choices, CancellationToken cancel)
     {
-        if (writes.Closed is { } why)
-            throw new NodeBusyException(why);
         var present = await OfAsync(account, cancel);
         var changes = choices.Where(c => c.Enabled is { } enabled && enabled != present.ContainsKey(c.Kind)).ToList();
         if (changes.Count == 0)
