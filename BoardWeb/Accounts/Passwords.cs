@@ -18,7 +18,7 @@ public sealed class Passwords : IDisposable
     /// <summary>As recommended by OWASP.</summary>
     public const int Rounds = 210_000;
 
-    /// <summary>Stands before the hash that replaces an imported one. Base64 ignores it, so all releases can check that hash.</summary>
+    /// <summary>Stands before the hash that replaces an imported one. Base64 ignores it, so that hash is checked as usual.</summary>
     internal const char Carried = ' ';
 
     private const int MaxAtOnce = 2;

@@ -20,7 +20,7 @@ public enum Ending
 }
 
 /// <summary>
-/// Ends the ways into an account. Stored secrets get a row that revokes them, which every release follows. All others contain
+/// Ends the ways into an account. Stored secrets get a row that revokes them. All others contain
 /// <see cref="AccountView.Basis"/>, which one decision changes.
 /// </summary>
 public sealed class WaysIn(AccountTokens tokens, IEnumerable<IFurtherTokens> furtherTokens, WriteBatcher writes)

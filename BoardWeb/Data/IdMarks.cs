@@ -3,8 +3,8 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Data;
 
 /// <summary>
-/// A mark in the last four bytes of an id. It says something about a row that releases without it must read as an ordinary one, so there is
-/// no column for it (docs/adr/0035). A marked id keeps its order and 30 random bits.
+/// A mark in the last four bytes of an id. It says something about a row for which the table has no column
+/// (docs/adr/0035). A marked id keeps its order and 30 random bits.
 /// </summary>
 public static class IdMarks
 {
@@ -20,8 +20,7 @@ public static class IdMarks
     /// <summary>Null if the id has no mark.</summary>
     public static byte? Of(Guid id) => IdTag.MarkOf(Ids.Bytes(id));
 
-    /// <summary>The id for a row that nobody has decided. It repeats what follows from other rows, for SQL and for earlier
-    /// releases.</summary>
+    /// <summary>The id for a row that nobody has decided. It repeats what follows from other rows, for SQL.</summary>
     public static Guid Derived(Guid id) => With(id, DerivedMark);
 
     public static bool IsDerived(Guid id) => Of(id) == DerivedMark;

@@ -96,7 +96,7 @@ public sealed class DecisionWriter(
     /// <summary>Saves all changes in one transaction. They take effect on this node before this method returns.</summary>
     /// <param name="changes">Without changes and other rows, it is like <see cref="Write.Nothing"/>.</param>
     /// <param name="with">Further rows of the transaction. It gets the source of ids.</param>
-    /// <exception cref="NodeBusyException">Something should become private, but not all nodes can hide it yet.</exception>
+    /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<WriteResult> DecideAsync(
         ClaimsPrincipal by,
         string? reason,

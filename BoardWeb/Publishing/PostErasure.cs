@@ -17,7 +17,7 @@ namespace Connect.BoardWeb.Publishing;
 /// <param name="Versions">The number of texts: the original and all edits.</param>
 /// <param name="Files">Files that no other post uses. They are erased too.</param>
 /// <param name="Kept">Files that stay, because other posts use them.</param>
-/// <param name="Copies">Its <see cref="PostCopies"/> on this node. Each gets a decision, because earlier releases look for none.</param>
+/// <param name="Copies">Its <see cref="PostCopies"/> on this node. Each gets the revision that hides it, and a decision.</param>
 /// <param name="Topics">The topics that it has begun, also before a move. They lose their titles and tags.</param>
 public sealed record ErasurePlan(
     int Versions,

@@ -9,7 +9,7 @@ public static class FileRules
     /// <summary>The maximum size of an uploaded picture, which is stored smaller. 50 MiB.</summary>
     public const int MaxPictureBytes = 50 << 20;
 
-    /// <summary>The maximum size of a stored picture, and of any file while a member lacks schema step 21. 4 MiB.</summary>
+    /// <summary>The maximum size of a stored picture, and of a file that is handled in one piece. 4 MiB.</summary>
     public const int MaxBytes = 4 << 20;
 
     /// <summary>The maximum size of a new file in the database and in the bucket. 100 MiB and 2 GiB.</summary>

@@ -68,7 +68,7 @@ public static partial class CoreTables
         Grants = "x.scopes <> '' AND EXISTS (SELECT 1 FROM api_token_grant e WHERE e.token_id = x.token_id AND e.id < x.id)",
     };
 
-    /// <summary>No <see cref="ApiToken"/>, because earlier releases give all rights to one whose scope they do not know.</summary>
+    /// <summary>Personal addresses of the calendar. Unlike an <see cref="ApiToken"/>, one opens nothing else.</summary>
     public static readonly Table CalendarAddress = new()
     {
         Name = "calendar_address",

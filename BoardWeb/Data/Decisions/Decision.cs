@@ -16,8 +16,8 @@ public static class DecisionProperty
     /// <summary>Account: until when it cannot write, as in <see cref="Banned"/>.</summary>
     public const string ReadOnly = AccountKinds.ReadOnly;
 
-    /// <summary>Account, <see cref="Yes"/>: its application was refused. A later role undoes this. The role stays that of an applicant, so
-    /// releases that do not know this property let nobody in.</summary>
+    /// <summary>Account, <see cref="Yes"/>: its application was refused. A later role undoes this. The role stays that of an
+    /// applicant.</summary>
     public const string Refused = AccountKinds.Refused;
 
     /// <summary>Account: the id of a token that an administrator created for it, as <see cref="IdText"/>. A program's token was created

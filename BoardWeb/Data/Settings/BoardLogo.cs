@@ -4,7 +4,7 @@ using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Data.Settings;
 
-/// <summary>A logo. It always is a PNG or JPEG, which icons are made from and which earlier releases show.</summary>
+/// <summary>A logo. It always is a PNG or JPEG, which icons are made from.</summary>
 /// <param name="Address">As <c>/f/ID/NAME</c>.</param>
 /// <param name="Width">In the header, in CSS pixels.</param>
 /// <param name="Height">In the header, in CSS pixels.</param>
@@ -35,7 +35,7 @@ public sealed record BoardLogo(Guid File, string Address, int Width, int Height,
     public static (string Picture, string Svg) PropertiesOf(bool dark) =>
         dark ? (DecisionProperty.BoardDarkLogo, DecisionProperty.BoardDarkSvg) : (DecisionProperty.BoardLogo, DecisionProperty.BoardSvg);
 
-    /// <summary>It names its picture, because an earlier release replaces only that.</summary>
+    /// <summary>It names its picture, and counts only with that one: a stored SVG can be of an earlier logo.</summary>
     public static string SvgValue(string svg, Guid picture) => $"{svg} {picture:N}";
 
     /// <summary>The picture that was uploaded only for icons; null if there is none.</summary>

@@ -25,7 +25,7 @@ public sealed record ChannelRules(ChannelRight Read, ChannelRight Start, Channel
         Writers = ChannelKinds.Writers;
 
     /// <summary>Stands between the audience of a subchannel and the id of its parent. Both are one value, so none arrives without the
-    /// other, and releases without subchannels show the channel only to moderators.</summary>
+    /// other.</summary>
     public const string In = AudienceValues.In;
 
     public static readonly ChannelRules Open = new(ChannelRight.Everybody, ChannelRight.Everybody, ChannelRight.Everybody, null, false);

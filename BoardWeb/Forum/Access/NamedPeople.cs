@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Forum.Access;
 /// <summary>
 /// How the people of <see cref="Audience.People"/> are stored. Each person is a property of the channel. So changes about different people
 /// on two sides of a partition all count, and exports and the moderation log contain them like other decisions. A group is stored like a
-/// person, so a release without groups lets nobody in for it.
+/// person.
 /// </summary>
 public static class NamedPeople
 {

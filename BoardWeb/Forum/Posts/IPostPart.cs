@@ -25,7 +25,7 @@ public interface IPostPart
     /// other pages need no statement for this part. Null for none.</summary>
     Table? Source => null;
 
-    /// <summary>False while <see cref="Read"/> must not be called, or would find nothing.</summary>
+    /// <summary>False while <see cref="Read"/> would find nothing.</summary>
     bool CanRead => true;
 
     /// <summary>Details for all readers. They are read and cached with the posts, so their table must be followed by its post.</summary>

@@ -13,8 +13,8 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation.Holds;
 
-/// <summary>Makes the rows that take a grant back, and those that give it again. They are ordinary rows, so all readers and earlier
-/// releases follow them. The caller gives them their ids.</summary>
+/// <summary>Makes the rows that take a grant back, and those that give it again. They are ordinary rows, so all readers follow
+/// them. The caller gives them their ids.</summary>
 public sealed class GrantReversal(
     ActReader acts,
     TopicReader topics,

@@ -74,7 +74,6 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
                 else if (family.Edit is not null && family.OwnTextOf(earlier) != post.Body) // edited in a topic in between
                     rows.Add(new NewPostRevision(text = next(), place, by, RevisionKind.Edit, "", post.Body));
             }
-            // First, because earlier releases recognize a post that returns by a restoration directly after the deletion.
             rows.AddRange(OfKnowledge(next, post, place, family));
             rows.Add(new NewPostRevision(Readers.On(next()), post.Id, by, RevisionKind.Delete, reason, place.ToString("N")));
             rows.AddRange(attached.CopiesOf(post, new(Target, place, text, earlier is not null), next, by, reason));

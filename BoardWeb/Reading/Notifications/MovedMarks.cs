@@ -2,7 +2,7 @@ namespace Connect.BoardWeb.Reading.Notifications;
 
 /// <summary>
 /// Posts that are moved into a topic lie between its own, so one mark cannot say what has been read of both. A second mark counts only for
-/// the moved posts, which have no origin. Its subject is the id of the topic backwards, which releases without such marks never ask for.
+/// the moved posts, which have no origin. Its subject is the id of the topic backwards.
 /// </summary>
 public static class MovedMarks
 {
