@@ -244,7 +244,7 @@ public sealed class BoardExport(
         return (page, page.Count == PageRows ? page[^1].Id : Ids.OrNull(until));
     }
 
-    private List<NewRow> Rows(DbConnection connection, Table table, string which, object parameters)
+    private static List<NewRow> Rows(DbConnection connection, Table table, string which, object parameters)
     {
         var rows = new List<NewRow>();
         using var found = connection.ExecuteOnce($"{ExportQuery.Select(table)} WHERE {which}", parameters);

@@ -124,7 +124,7 @@ public sealed class ImportedContents(
         await writes.WriteAsync(new(next => isAwaited ? [open.PlaceRow(next(), lastPart)] : []) { Everywhere = true });
     }
 
-    private bool IsKnown(DbConnection connection, Guid content, long size)
+    private static bool IsKnown(DbConnection connection, Guid content, long size)
     {
         var claims = new ContentClaims(connection, [content]);
         const string Parts = "SELECT COUNT(DISTINCT number) FROM file_part WHERE content_id = @content";
