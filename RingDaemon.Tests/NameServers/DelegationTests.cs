@@ -30,6 +30,14 @@ public sealed class DelegationTests
     public async Task A_bare_domain_must_lead_to_the_members(string record, params string[] expected) =>
         Assert.Equal(expected, await FindingsAsync(Right + record, "example.test"));
 
+    [Theory]
+    [InlineData("", "127.0.0.1")]
+    [InlineData("#nameserver 192.0.2.1\nnameserver\nsearch example.test", "127.0.0.1")]
+    [InlineData("nameserver 192.0.2.1 # was 192.0.2.9\nnameserver\t 2001:db8::1 ", "192.0.2.1 2001:db8::1")]
+    [InlineData("nameserver ::1\nnameserver ::2\nnameserver ::3\nnameserver ::4", "::1 ::2 ::3")]
+    public void The_resolvers_are_those_of_the_system(string file, string expected) =>
+        Assert.Equal(expected, string.Join(' ', Delegation.ResolversIn(file.Split('\n'))));
+
     [Fact]
     public async Task An_international_name_is_checked_in_its_ASCII_form()
     {

@@ -12,6 +12,11 @@ public sealed class Delegation(DnsPlan plan, int port = DnsSettings.UsualPort)
     /// <summary>So many servers of the parent zone are asked. A top-level domain has a dozen.</summary>
     private const int MaxParents = 2;
 
+    /// <summary>The system ignores further ones.</summary>
+    private const int MaxResolvers = 3;
+
+    private const string ResolverFile = "/etc/resolv.conf";
+
     /// <summary>For each of the two attempts of a query.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
@@ -31,6 +36,17 @@ public sealed class Delegation(DnsPlan plan, int port = DnsSettings.UsualPort)
         var ports = PublicPorts.FindingsAsync(some, cancel);
         return [.. await AllAsync([.. some.Checkable().Select(address => OfMemberAsync(address, cancel))]), .. await ports];
     }
+
+    /// <summary>The library's own search needs netlink, which the daemon's service forbids, or takes a comment for the address.</summary>
+    /// <param name="lines">Of <c>resolv.conf</c>.</param>
+    internal static IEnumerable<IPAddress> ResolversIn(string[] lines) =>
+        lines
+            .Select(line => line.Split([' ', '\t', '#', ';']))
+            .Where(words => words[0] == "nameserver")
+            .Select(words => IPAddress.TryParse(words.Skip(1).FirstOrDefault(word => word.Length > 0), out var address) ? address : null)
+            .OfType<IPAddress>()
+            .Take(MaxResolvers)
+            .DefaultIfEmpty(IPAddress.Loopback);
 
     private static async Task<IReadOnlyList<string>> AllAsync(Task<string[]>[] parts) =>
         [.. (await Task.WhenAll(parts)).SelectMany(part => part).Distinct()];
@@ -143,25 +159,26 @@ public sealed class Delegation(DnsPlan plan, int port = DnsSettings.UsualPort)
         bool overTcp = false
     )
     {
-        // The library's usual search for resolvers needs netlink, which the daemon's service forbids. This one reads resolv.conf.
-        NameServer[] servers = (server ?? plan.Settings.Resolver) is { } address
-            ? [new(IPAddress.Parse(address), port)]
-            : [.. NameServer.ResolveNameServersNative().DefaultIfEmpty(new(IPAddress.Loopback))];
-        var options = new LookupClientOptions(servers)
-        {
-            Recursion = server is null,
-            UseTcpOnly = overTcp,
-            Timeout = Timeout,
-            Retries = 1,
-            UseRandomNameServer = false,
-            ContinueOnEmptyResponse = false,
-        };
         try
         {
+            var servers = (server ?? plan.Settings.Resolver) is { } address
+                ? [IPAddress.Parse(address)]
+                : ResolversIn(File.Exists(ResolverFile) ? await File.ReadAllLinesAsync(ResolverFile, cancel) : []);
+            var options = new LookupClientOptions(servers.Select(each => new NameServer(each, port)).ToArray())
+            {
+                Recursion = server is null,
+                UseTcpOnly = overTcp,
+                Timeout = Timeout,
+                Retries = 1,
+                // The next resolver is asked only if this one is silent.
+                UseRandomNameServer = false,
+                ContinueOnDnsError = false,
+                ContinueOnEmptyResponse = false,
+            };
             var answer = await new LookupClient(options).QueryAsync(name, type, cancellationToken: cancel);
             return answer.Header.ResponseCode is DnsHeaderResponseCode.NoError or DnsHeaderResponseCode.NotExistentDomain ? answer : null;
         }
-        catch (Exception e) when (e is DnsResponseException or DnsResponseParseException or DnsXidMismatchException or ArgumentException)
+        catch (Exception e) when (e is not OperationCanceledException) // of many types, also for an address like 0.0.0.0
         {
             cancel.ThrowIfCancellationRequested();
             return null;
