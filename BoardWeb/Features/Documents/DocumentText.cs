@@ -9,16 +9,6 @@ namespace Connect.BoardWeb.Features.Documents;
 /// <summary>Reads the text that a client sends as a document, and writes the text that is stored.</summary>
 internal static partial class DocumentText
 {
-    /// <summary>UTF-32 comes first, because its mark starts like that of UTF-16. Windows PowerShell writes files in UTF-16.</summary>
-    private static readonly Encoding[] Marked =
-    [
-        new UTF32Encoding(false, true, true),
-        new UTF32Encoding(true, true, true),
-        new UnicodeEncoding(false, true, true),
-        new UnicodeEncoding(true, true, true),
-        new UTF8Encoding(true, true),
-    ];
-
     /// <param name="text">The shortest form of the document. It is never longer than what was sent in UTF-8.</param>
     /// <returns>Why this is no document; null if it is one.</returns>
     public static Refusal? Read(byte[] sent, out JsonElement body, out string text)
@@ -52,22 +42,16 @@ internal static partial class DocumentText
                     : escape.Value
             );
 
+    /// <summary>UTF-8, unless a byte order mark names another encoding. Windows PowerShell writes files in UTF-16.</summary>
     private static string? Decode(byte[] sent, out string text)
     {
-        var encoding = Array.Find(Marked, e => sent.AsSpan().StartsWith(e.Preamble));
-        var start = encoding?.Preamble.Length ?? 0;
-        encoding ??= Marked[^1];
-        try
-        {
-            text = encoding.GetString(sent, start, sent.Length - start);
+        using var reader = new StreamReader(new MemoryStream(sent));
+        text = reader.ReadToEnd();
+        // Bytes that are not valid have become U+FFFD.
+        if (sent.AsSpan().EndsWith(reader.CurrentEncoding.GetBytes(text)))
             return null;
-        }
-        catch (DecoderFallbackException e)
-        {
-            text = "";
-            var before = Encoding.GetEncoding(encoding.CodePage).GetString(sent, start, Math.Clamp(e.Index, 0, sent.Length - start));
-            return $"{PlaceAfter(before)}: This is not valid {encoding.WebName.ToUpperInvariant()}. Save the document as UTF-8.";
-        }
+        var name = reader.CurrentEncoding.WebName.ToUpperInvariant();
+        return $"{PlaceAfter(text.Split('\uFFFD', 2)[0])}: This is not valid {name}. Save the document as UTF-8.";
     }
 
     /// <summary>Finds the place of an error. The parser tells none for a repeated field or half a surrogate pair.</summary>
