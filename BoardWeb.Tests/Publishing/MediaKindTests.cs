@@ -37,7 +37,7 @@ public sealed class MediaKindTests
     {
         var text = Encoding.UTF8.GetBytes("Grüße aus 東京");
         Assert.All([1, 2, 3], cut => Assert.Equal(FileKind.Text, FileKind.OfBeginning(text.AsSpan(..^cut))));
-        Assert.Equal(FileKind.WesternText, FileKind.OfBeginning(Encoding.Latin1.GetBytes("Müller;Größe;café")));
+        Assert.Equal(FileKind.WesternText, FileKind.OfBeginning(Encoding.Latin1.GetBytes("Grüße aus Köln, café")));
     }
 
     [Theory]

@@ -118,7 +118,7 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
             [0xFE, 0xFF, ..] => IsUtf16(bytes, bigEndian: true) ? Utf16Text : null,
             _ when !HasOnlyText(bytes) => null,
             _ when Utf8.IsValid(bytes) => Text,
-            _ => TextBytes.EncodingOf(bytes).CodePage == TextBytes.Western ? WesternText : OtherText,
+            _ => IsWestern(bytes) ? WesternText : OtherText,
         };
 
     /// <summary>As <see cref="Of"/>, for the first bytes of a longer content. Their last character can be cut.</summary>
@@ -164,6 +164,10 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
 
     /// <summary>No control character, except those of terminals' logs (bell, backspace, colors) and the end mark of DOS files.</summary>
     private static bool IsText(int character) => character is >= 0x20 or (>= 0x07 and <= '\r') or 0x1A or 0x1B;
+
+    /// <summary>For a text with few accents, the detector names any charset that has them at the same places.</summary>
+    private static bool IsWestern(ReadOnlySpan<byte> bytes) =>
+        TextBytes.EncodingOf(bytes).GetString(bytes) == Encoding.GetEncoding(TextBytes.Western).GetString(bytes);
 
     private static bool IsUtf16(ReadOnlySpan<byte> bytes, bool bigEndian)
     {
