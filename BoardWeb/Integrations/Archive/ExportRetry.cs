@@ -1,27 +1,22 @@
 using Connect.Node.Database;
 using Connect.Node.Files;
+using Polly;
+using Polly.Retry;
 
 namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>Repeats failed queries of an export, because a long export can meet a busy or restarting server.</summary>
 internal static class ExportRetry
 {
-    private const int Attempts = 6;
-
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-
-    public static async Task<T> ReadAsync<T>(Func<Task<T>> page, CancellationToken cancel)
+    private static readonly RetryStrategyOptions Options = new()
     {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await page();
-            }
-            catch (Exception e) when (e is DatabaseUnavailableException or BucketException && attempt < Attempts)
-            {
-                await Task.Delay(Pause, cancel);
-            }
-        }
-    }
+        MaxRetryAttempts = 5,
+        Delay = TimeSpan.FromSeconds(1),
+        ShouldHandle = new PredicateBuilder().Handle<DatabaseUnavailableException>().Handle<BucketException>(),
+    };
+
+    private static readonly ResiliencePipeline Pipeline = new ResiliencePipelineBuilder().AddRetry(Options).Build();
+
+    public static ValueTask<T> ReadAsync<T>(Func<Task<T>> page, CancellationToken cancel) =>
+        Pipeline.ExecuteAsync(_ => new ValueTask<T>(page()), cancel);
 }
