@@ -23,12 +23,6 @@ public sealed class InvitationTests(AccessBoards boards) : IAsyncLifetime
 
     private AccessBoard _board = null!;
 
-    /// <summary>The code of a link that was sent before schema step 20.</summary>
-    internal static string LongCode(BoardNode node, Guid by) =>
-        node.Service<ExpiringTokens>()
-            .For("Connect.Invitation")
-            .Protect($"{by:N} {node.Service<BoardSettingsReader>().Current.Revocation:N}", SignUpRules.Validity);
-
     /// <summary>Creates an invitation, confirms the question about its group, and returns the path of its link.</summary>
     internal static async Task<string> InviteAsync(PlainBrowser moderator, params (string Name, string Value)[] fields)
     {
@@ -99,15 +93,14 @@ public sealed class InvitationTests(AccessBoards boards) : IAsyncLifetime
     {
         var (mona, max) = (await _board.PersonAsync(Roles.Moderator), await _board.PersonAsync(Roles.Moderator));
         var (kept, revoked) = (await InviteAsync(mona.Browser), await InviteAsync(mona.Browser));
-        var earlier = $"/invite/{LongCode(_board.Node, mona.Id)}";
         Assert.DoesNotContain(revoked, (await max.Browser.GoAsync(mona.Browser.Path)).DocumentElement.OuterHtml);
         await max.Browser.SendAsync("#made form");
-        Assert.Equal((true, false, true), (await WorksAsync(kept), await WorksAsync(revoked), await WorksAsync(earlier)));
+        Assert.Equal((true, false), (await WorksAsync(kept), await WorksAsync(revoked)));
 
         await max.Browser.SendAsync("#revoke");
         Assert.True(await WorksAsync(kept));
         await max.Browser.SendAsync("#confirm", ("Confirmed", "true"));
-        Assert.Equal((false, false), (await WorksAsync(kept), await WorksAsync(earlier)));
+        Assert.False(await WorksAsync(kept));
     }
 
     [Fact]

@@ -207,7 +207,6 @@ public sealed class WrongClockDecisionTests
         await JsonAsync(admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = "quince" }));
         await JsonAsync(admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = "Harmless" }));
         var (code, logged) = await board.Node.Service<PasswordResets>().MakeAsync(account, founder);
-        var invitation = InvitationTests.LongCode(board.Node, founder);
         var scoped = await JsonAsync(admin.PostAsJsonAsync("/api/v1/tokens", new { label = "old" }), 201);
         board.Error = default;
         await stage.StepAsync();
@@ -224,26 +223,6 @@ public sealed class WrongClockDecisionTests
         await JsonAsync(admin.PatchAsJsonAsync($"/api/v1/topics/{secret["id"]}", new { audience = "everybody", allowMoreReaders = true }));
         Assert.DoesNotContain("quince", await sam.GetStringAsync($"/api/v1/posts/{post}/revisions"), StringComparison.Ordinal);
         Assert.Contains("quince", await admin.GetStringAsync($"/api/v1/posts/{post}/revisions"), StringComparison.Ordinal);
-
-        await board
-            .Node.Service<WriteBatcher>()
-            .WriteAsync(
-                new(next =>
-                    [
-                        new NewDecision(
-                            next(),
-                            BoardSettings.Subject,
-                            DecisionProperty.BoardSignUp,
-                            $"{SignUpPolicy.Invitation}",
-                            founder,
-                            ""
-                        ),
-                    ]
-                )
-            );
-        await stage.StepAsync();
-        Assert.NotNull(await board.Node.Service<SignUpRules>().FaultAsync(invitation, Cancel));
-        Assert.Null(await board.Node.Service<SignUpRules>().FaultAsync(InvitationTests.LongCode(board.Node, founder), Cancel));
 
         Assert.Equal(HttpStatusCode.OK, (await guest.GetAsync($"/t/{spam["id"]}")).StatusCode);
         await JsonAsync(admin.PutAsJsonAsync($"/api/v1/accounts/{account.Id}/removal", new { reason = "Spam" }));

@@ -23,7 +23,7 @@ public sealed class Admission(
     public Task<WriteResult?> EnterAsync(string? code, Func<Func<Func<Guid>, Guid, IEnumerable<NewRow>>, bool, Task<WriteResult>> create) =>
         uses.InTurnAsync<WriteResult?>(code, async invitation =>
         {
-            var isInvited = invitation?.IsOpen ?? await rules.IsValidAsync(code, CancellationToken.None);
+            var isInvited = invitation is { IsOpen: true };
             var (policy, needsAddress, used) = (settings.Current.SignUp, rules.NeedsAddress, isInvited ? invitation : null);
             if (policy == SignUpPolicy.Invitation && !isInvited)
                 return null;

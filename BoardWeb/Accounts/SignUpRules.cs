@@ -1,31 +1,16 @@
-using System.Security.Cryptography;
-using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Settings;
-using Connect.Node.Database;
 using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Accounts;
 
 /// <summary>Says what new people need to sign up.</summary>
-public sealed class SignUpRules(
-    BoardSettingsReader settings,
-    Invitations invitations,
-    ExpiringTokens protection,
-    AccountCache accounts,
-    NodeSettings node,
-    TimeProvider time
-)
+public sealed class SignUpRules(BoardSettingsReader settings, Invitations invitations, NodeSettings node)
 {
     /// <summary>The cookie that keeps an invitation until its owner signs up.</summary>
     public const string Cookie = "connect-invitation";
 
-    /// <summary>The maximum length of an invitation in an address. Real ones are shorter.</summary>
-    private const int MaxLength = 500;
-
     /// <summary>How long an invitation is valid, unless its creator chooses another time. 14 days.</summary>
     public static readonly TimeSpan Validity = TimeSpan.FromDays(14);
-
-    private readonly ExpiringTokens _protector = protection.For("Connect.Invitation");
 
     /// <summary>New accounts are no members before they confirm an email address.</summary>
     public bool NeedsAddress => settings.Current.Entry.ConfirmsAddress && node.Mail.IsSetUp;
@@ -48,26 +33,6 @@ public sealed class SignUpRules(
     public bool IsRightAnswer(string? answer) => settings.Current.Entry.IsRightAnswer(answer);
 
     /// <summary>An invitation works only while its creator has the permissions of a moderator.</summary>
-    public async Task<bool> IsValidAsync(string? invitation, CancellationToken cancel)
-    {
-        if (invitation is null || invitation.Length > MaxLength)
-            return false;
-        if (await invitations.FindAsync(invitation, cancel) is { } stored)
-            return stored.IsOpen;
-        // Links that were sent before schema step 20 have a long code, which is not stored. It names its creator and the latest revocation.
-        try
-        {
-            var parts = _protector.Unprotect(invitation, out var end).Split(' ');
-            var known = parts is [_, var revocation] ? Guid.Parse(revocation) : Guid.Empty;
-            // One from a clock that was ahead would be valid for too long.
-            return Uuid7.LowestAt(end - Validity) <= Uuid7.Horizon(time.GetUtcNow())
-                && known.CompareTo(settings.Current.Revocation) >= 0
-                && await accounts.FindAsync(Guid.Parse(parts[0]), cancel) is { } creator
-                && await accounts.StillMayAsync(creator.Id, Uuid7.LowestAt(end - Validity), Right.Invite, cancel);
-        }
-        catch (Exception e) when (e is CryptographicException or FormatException)
-        {
-            return false;
-        }
-    }
+    public async Task<bool> IsValidAsync(string? invitation, CancellationToken cancel) =>
+        await invitations.FindAsync(invitation, cancel) is { IsOpen: true };
 }

@@ -9,19 +9,12 @@ internal static class AddressChecks
 {
     /// <summary>Why the node cannot work at its address.</summary>
     /// <param name="current">The settings of this machine's node; null if it has none.</param>
-    public static async Task<List<string>> FaultsAsync(MachinePlan plan, NodeSettings? current, CancellationToken cancel)
+    public static List<string> Faults(MachinePlan plan, NodeSettings? current)
     {
         List<string> faults = [.. OfListen(plan)];
         var usesElb = plan.OtherBalancer?.TargetGroup is not null || current?.LoadBalancer.Kind == ElbSettings.TargetGroupKind;
         if (usesElb && (plan.IsNew || plan.Moves) && !plan.ListensAtAddress)
             faults.Add("A target group needs an IP address that this machine has. Name it with --address, and leave --listen out.");
-        if (faults.Count == 0 && plan.RingNeedsAddress && (plan.IsNew || plan.Moves) && await NewsAsync(plan, cancel) is { } news)
-        {
-            faults.Add(
-                $"{news}. The ring would refuse this node, because a member has no certificate. "
-                    + "Run connect upgrade on a member first."
-            );
-        }
         return faults;
     }
 
@@ -67,18 +60,5 @@ internal static class AddressChecks
             return " If a NAT forwards ports from there, add --listen ::";
         return $" To move {plan.Name} with its data, run: connect init --address "
             + (MachineNetwork.Candidates() is [var only] ? $"{only}" : "NEW_ADDRESS");
-    }
-
-    /// <summary>What an older member does not understand about this node; null if there is nothing.</summary>
-    private static async Task<string?> NewsAsync(MachinePlan plan, CancellationToken cancel)
-    {
-        if (MachineNetwork.Own(plan.Address) is not { AddressFamily: AddressFamily.InterNetwork } own)
-            return $"{plan.Address} is no IPv4 address of this machine";
-        foreach (var member in plan.OtherMachines)
-        {
-            if (await MachineNetwork.SourceTowardsAsync(member, cancel) is { } source && !source.Equals(own))
-                return $"This machine's connections to {member} come from {source}, not from {own}";
-        }
-        return null;
     }
 }

@@ -44,7 +44,7 @@ internal static class MachineNetwork
     }
 
     /// <summary>The address from which this machine's connections to a host come; null if it has no route.</summary>
-    public static async Task<IPAddress?> SourceTowardsAsync(string host, CancellationToken cancel) =>
+    private static async Task<IPAddress?> SourceTowardsAsync(string host, CancellationToken cancel) =>
         (await ResolveAsync(host, cancel))
             .OrderBy(address => address.AddressFamily != AddressFamily.InterNetwork)
             .Select(OwnAddress.SourceFor)

@@ -114,9 +114,6 @@ internal sealed record MachinePlan(string Name, string Address, Uri PublicUrl, S
     /// <summary>The node gets another <see cref="Address"/> or another <see cref="Listen"/>.</summary>
     public bool Moves { get; init; }
 
-    /// <summary>The other members know a node only by the IPv4 address from which it connects, because one has no certificate.</summary>
-    public bool RingNeedsAddress { get; init; }
-
     /// <summary>What may be a mistake of the operator, but is no reason to refuse.</summary>
     public IReadOnlyList<string> Doubts { get; init; } = [];
 

@@ -55,7 +55,6 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
             Cluster = enrollment.Cluster,
             Minority = enrollment.Minority,
             SecondSource = enrollment.SecondSource,
-            RingNeedsAddress = !ring.AllHaveCertificates,
             InheritedUrl = Installation.IsForeground && request.PublicUrl is null && url is not null ? enrollment.PublicUrl : null,
             Donors = [MachinePlan.DaemonAt(member), .. enrollment.OtherMembers],
             OtherMachines = [member, .. plan.OtherMachines],
@@ -84,7 +83,6 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
             IsFounder = current.Daemon.Founder,
             FormerAddress = former,
             Moves = former is not null || !plan.Listen.Equals(CurrentListen),
-            RingNeedsAddress = Array.Exists(SavedMembers, member => !member.HasCertificate),
             Donors = named.Length > 0 || isSwap || !MachineDatabase.IsUsable(plan.Server.Engine) ? members : [],
             OtherMachines = [.. members.Select(daemon => AddressChange.HostOf(new(daemon)))],
         };

@@ -46,7 +46,7 @@ internal static class Preconditions
             faults.Add($"Connect needs port {plan.DatabasePort} for something else. Use another one in --database-port.");
         if (!plan.UsesOtherBalancer && !HasHaproxy)
             faults.Add("HAProxy is not installed. Run: apt-get install haproxy");
-        var ofAddress = await AddressChecks.FaultsAsync(plan, current, cancel);
+        var ofAddress = AddressChecks.Faults(plan, current);
         faults.AddRange(ofAddress.Count > 0 ? ofAddress : await OfPortsAsync(plan, current, cancel));
         if (await AddressChange.FindOriginalAsync(plan, cancel) is { } original)
             faults.Add(original);

@@ -113,10 +113,6 @@ public sealed record NodeReport
     /// <summary>The last schema step that all members have run. The board writes to no table of a later one.</summary>
     public int SchemaStep { get; init; } = 1;
 
-    /// <summary>All members present certificates to each other's database servers, so their connections can come from any address.
-    /// Otherwise they must come from the announced one (docs/adr/0054).</summary>
-    public bool AllHaveCertificates { get; init; }
-
     /// <summary>Rises when a setting was repaired that open sessions of the database server keep. The board then opens new ones.</summary>
     public int SessionRenewals { get; init; }
 

@@ -84,29 +84,18 @@ public sealed class MachinePlanTests
     }
 
     [Theory]
-    [InlineData("n1.example", "::", false, null)]
-    [InlineData("203.0.113.1", "::", false, null)]
-    [InlineData("n1.example", "::", true, "connect upgrade")]
-    [InlineData("203.0.113.1", "::", true, "connect upgrade")]
-    [InlineData("203.0.113.1", "203.0.113.1", false, "add --listen ::")]
-    [InlineData("n1.example", "203.0.113.1", false, "is not an address of this machine")]
-    [InlineData("127.0.0.2", "127.0.0.3", false, "Nothing would listen")]
-    public async Task An_address_that_cannot_work_is_refused(string address, string listen, bool hasOlderMember, string? reason)
+    [InlineData("n1.example", "::", null)]
+    [InlineData("203.0.113.1", "::", null)]
+    [InlineData("203.0.113.1", "203.0.113.1", "add --listen ::")]
+    [InlineData("n1.example", "203.0.113.1", "is not an address of this machine")]
+    [InlineData("127.0.0.2", "127.0.0.3", "Nothing would listen")]
+    public void An_address_that_cannot_work_is_refused(string address, string listen, string? reason)
     {
-        var plan = PlanAt(address, listen) with { IsNew = true, RingNeedsAddress = hasOlderMember };
-        var faults = await AddressChecks.FaultsAsync(plan, null, default);
+        var faults = AddressChecks.Faults(PlanAt(address, listen) with { IsNew = true }, null);
         if (reason is null)
             Assert.Empty(faults);
         else
             Assert.Contains(reason, Assert.Single(faults), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task An_older_ring_refuses_an_address_from_which_the_machine_does_not_connect()
-    {
-        var plan = PlanAt("127.0.0.2", "127.0.0.2") with { Moves = true, RingNeedsAddress = true, OtherMachines = ["127.0.0.1"] };
-        var fault = Assert.Single(await AddressChecks.FaultsAsync(plan, null, default));
-        Assert.Contains("come from 127.0.0.1, not from 127.0.0.2", fault, StringComparison.Ordinal);
     }
 
     [Fact]

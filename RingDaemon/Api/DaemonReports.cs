@@ -50,7 +50,6 @@ internal static class DaemonReports
             Draining = agent.OnItsWayOut,
             Quorum = agent.Quorum.ToString(),
             SchemaStep = view.SchemaStep,
-            AllHaveCertificates = view.AllHaveCertificates,
             Tables = own.Tables,
             SessionRenewals = own.SessionRenewals,
         };

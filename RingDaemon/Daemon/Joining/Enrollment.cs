@@ -8,7 +8,7 @@ namespace Connect.RingDaemon.Daemon;
 /// <param name="Clock">The time on the member's clock.</param>
 public sealed record Introduction(string Authority, Engine Engine, DateTimeOffset Clock)
 {
-    /// <inheritdoc cref="Node.Ring.NodeReport.AllHaveCertificates"/>
+    /// <summary>Without it, <c>connect join</c> of 0.1.3173 accepts only the IPv4 address from which its machine connects.</summary>
     public bool AllHaveCertificates { get; init; }
 }
 
