@@ -3,7 +3,6 @@ using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;

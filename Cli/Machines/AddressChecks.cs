@@ -4,7 +4,7 @@ using Connect.Node.Settings;
 
 namespace Connect.Cli.Machines;
 
-/// <summary>Checks the address that a node announces against this machine, and against what the other members understand.</summary>
+/// <summary>Checks the address that a node announces against this machine.</summary>
 internal static class AddressChecks
 {
     /// <summary>Why the node cannot work at its address.</summary>

@@ -30,7 +30,7 @@ public sealed class SchemaStepCheck(
                     settings.Name,
                     ProblemKind.CannotWrite,
                     $"a release before {ReleaseVersion.OfFloor} was last seen on {string.Join(", ", old.Select(m => m.Name))}",
-                    "start this release there too, or forget a node that will not return (docs/operate/upgrades.md)"
+                    "start this release there too, with its init.sql, or forget a node that will not return (docs/operate/upgrades.md)"
                 )
             );
         // A node that writes knows its members. An upgrade can be rolled back until the last node serves and the command has ended.

@@ -365,8 +365,8 @@ public sealed partial class RingAgent(
                 Place = settings.Place,
                 Engine = identity.Engine,
                 EngineVersion = identity.Version + (settings.Database.MemberTls().Client is null ? "" : MemberFacts.WithCertificate),
-                // A server that has lost its tables must not stop the posts on all other nodes.
-                SchemaStep = Math.Max(identity.SchemaStep, BoardSchema.Floor),
+                // A server that has lost its tables reports step 1. It must not stop the posts on all other nodes.
+                SchemaStep = identity.SchemaStep > 1 ? identity.SchemaStep : BoardSchema.Floor,
                 IsForeground = Installation.IsForeground,
                 ServerId = identity.ServerId,
                 Origin = identity.Origin,
