@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Tests;
 /// <summary>Measurements without a claim. Run them with <c>BoardWeb.Tests -explicit only -showLiveOutput</c>.</summary>
 public sealed class Figures(MariaDbStage ring, MySqlStage mysql)
 {
-    [Theory(Explicit = true)]
+    [Theory(Explicit = true), Trait("Run", "slow")]
     [InlineData(Engine.MariaDB)]
     [InlineData(Engine.MySQL)]
     public async Task Latency_of_posts_over_HTTP(Engine engine)

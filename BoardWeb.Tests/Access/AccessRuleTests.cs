@@ -49,7 +49,7 @@ public sealed class AccessRuleTests
         }
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task The_SQL_form_gives_every_reader_what_the_rule_gives(string engine)
     {

@@ -16,6 +16,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Access;
 
 /// <summary>Side A revokes a right, and side B still accepts it.</summary>
+[Trait("Run", "slow")]
 public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, SharedSides shared) : IClassFixture<SharedSides>, IAsyncLifetime
 {
     private Sides _sides = null!;

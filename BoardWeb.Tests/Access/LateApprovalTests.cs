@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Access;
 
 /// <summary>Approving what was rejected brings words back, so it asks like a restoration.</summary>
+[Trait("Run", "slow")]
 public sealed class LateApprovalTests(MariaDbStage ring)
 {
     [Theory]

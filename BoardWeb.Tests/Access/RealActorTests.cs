@@ -9,6 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Access;
 
 /// <summary>The log names the administrators and operators who act through another account.</summary>
+[Trait("Run", "slow")]
 public sealed class RealActorTests(MariaDbStage stage, SharedSides shared) : IClassFixture<SharedSides>
 {
     [Theory]

@@ -12,6 +12,7 @@ namespace Connect.BoardWeb.Tests.Access;
 
 /// <summary>A page has nothing of the reader for whom its frame was rendered (docs/adr/0044). That can be a reader of an earlier test, so
 /// each page is also compared with the one from the views.</summary>
+[Trait("Run", "slow")]
 public sealed class SharedFrameTests(MariaDbStage ring)
 {
     /// <summary>The timeline of a long topic and the list of other topics are views of their own.</summary>

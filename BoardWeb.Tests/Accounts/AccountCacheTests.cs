@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>The accounts in memory, which decide what people can do.</summary>
+[Trait("Run", "slow")]
 public sealed class AccountCacheTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private static readonly string[] Properties = [DecisionProperty.Role, DecisionProperty.Banned, DecisionProperty.SignedOut];

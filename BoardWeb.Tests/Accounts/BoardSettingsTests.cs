@@ -15,6 +15,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>The settings page, and who can sign up and create channels. These tests have a ring of their own.</summary>
+[Trait("Run", "slow")]
 public sealed class BoardSettingsTests : IAsyncLifetime
 {
     private readonly OwnStage _stage = new(Node.Settings.Engine.MariaDB);

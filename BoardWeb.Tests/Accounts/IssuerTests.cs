@@ -11,6 +11,7 @@ namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>OpenID Connect issuers that differ from the usual one. A board keeps the configuration of an issuer, so each test starts its
 /// own board.</summary>
+[Trait("Run", "slow")]
 public sealed class IssuerTests(MariaDbStage stage)
 {
     private const string Tenant = "0a1b2c3d-0000-4000-8000-000000000001",

@@ -30,6 +30,7 @@ using static Connect.BoardWeb.Tests.Accounts.OrganizationStage;
 namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>A board that admits only the people of an organization, with a real provider.</summary>
+[Trait("Run", "slow")]
 public sealed partial class OurPeopleTests(OrganizationStage stage) : IClassFixture<OrganizationStage>, IAsyncLifetime
 {
     private const string OnlyProvider = "only with the account of your organization",

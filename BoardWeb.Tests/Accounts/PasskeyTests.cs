@@ -14,6 +14,7 @@ namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>Passkeys, with the virtual authenticator of a real browser. The tests use the address localhost, because a passkey needs a host
 /// name.</summary>
+[Trait("Run", "slow")]
 public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, BrowserTests.Chromium chromium)
     : IClassFixture<BrowserTests.Chromium>
 {

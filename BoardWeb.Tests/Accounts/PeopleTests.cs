@@ -11,6 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>Profiles, the list of people, and the pictures that they choose.</summary>
+[Trait("Run", "slow")]
 public sealed class PeopleTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory]

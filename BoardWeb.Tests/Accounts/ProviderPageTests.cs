@@ -9,6 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>Sign-in providers that are set in the browser or by the command, on a further node.</summary>
+[Trait("Run", "slow")]
 public sealed class ProviderPageTests(MariaDbStage stage)
 {
     private const string DeadLink = "no longer signs you in";

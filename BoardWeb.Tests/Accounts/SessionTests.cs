@@ -13,6 +13,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>How sessions end.</summary>
+[Trait("Run", "slow")]
 public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory]

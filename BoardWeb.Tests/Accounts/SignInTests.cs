@@ -18,6 +18,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>Sign-in with other sites: a fake OpenID Connect issuer and a fake Facebook, on two nodes.</summary>
+[Trait("Run", "slow")]
 public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     public static TheoryData<string, string> Sites =>

@@ -10,6 +10,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>Many people at one address, robots, and the way from a missing page to the sign-in.</summary>
+[Trait("Run", "slow")]
 public sealed class SignUpTests(MariaDbStage stage)
 {
     private static int _offices;

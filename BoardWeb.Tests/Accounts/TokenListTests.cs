@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Accounts;
 
+[Trait("Run", "slow")]
 public sealed class TokenListTests(MariaDbStage ring)
 {
     [Fact]

@@ -19,6 +19,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Accounts;
 
 /// <summary>The scopes of API tokens, and their revocation.</summary>
+[Trait("Run", "slow")]
 public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     /// <summary>Takes the endpoints from the routing table, so new ones are tested too.</summary>

@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Accounts;
 
+[Trait("Run", "slow")]
 public sealed class TwoFactorTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string CodeForm = "#second-factor";

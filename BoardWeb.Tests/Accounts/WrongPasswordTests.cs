@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Tests.Accounts;
 /// <summary>Guessing a password from many addresses is slowed down, but not for the owner of the account.</summary>
 public sealed class WrongPasswordTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Wrong_passwords_on_all_nodes_delay_strangers_but_not_the_owners_browser(string engine)
     {

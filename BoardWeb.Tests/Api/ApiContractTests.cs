@@ -90,7 +90,7 @@ public sealed class ApiContractTests(MariaDbStage ring) : IDisposable
         Assert.True(status != 400 || problem.GetProperty("detail").GetString()!.Length > 20, problem.ToString());
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task The_API_requires_a_valid_token()
     {
         using var guest = ring.A.Client();

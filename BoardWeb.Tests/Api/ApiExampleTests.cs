@@ -10,6 +10,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Api;
 
 /// <summary>The shell examples in docs/reference/api.md run without errors, and every API call has one.</summary>
+[Trait("Run", "slow")]
 public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(10);

@@ -10,6 +10,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Api;
 
 /// <summary>Atom feeds, structured data and sitemaps.</summary>
+[Trait("Run", "slow")]
 public sealed class FeedTests(MariaDbStage ring)
 {
     private static readonly XNamespace Atom = "http://www.w3.org/2005/Atom";

@@ -14,6 +14,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Api;
 
 /// <summary>A board closes the connection of a request that HAProxy can repeat, if it cannot answer it.</summary>
+[Trait("Run", "slow")]
 public sealed class HandBackTests(MariaDbStage ring)
 {
     [Fact]

@@ -13,6 +13,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Api;
 
 /// <summary>A board with heartbeats on a database server of its own, to which an administrator does careless things.</summary>
+[Trait("Run", "slow")]
 public sealed class HeartbeatTests(MariaDbStage ring)
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);

@@ -52,7 +52,7 @@ public sealed class HttpFuzzTests(MariaDbStage stage)
         Assert.Equal(HttpStatusCode.BadRequest, (await http.SendAsync(request)).StatusCode);
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData(500)]
     [InlineData(1500, Traits = ["Run", "all"])]
     public async Task Mutated_requests_cause_no_server_error_and_the_board_stays_ready(int requests)

@@ -38,7 +38,7 @@ public sealed class OutputFormatTests(MariaDbStage ring)
             { "a pair at the place where texts are cut", new string('y', 199) + "💥 and so on" },
         };
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Texts))]
     public async Task Every_format_can_hold_every_text(string name, string text)
     {

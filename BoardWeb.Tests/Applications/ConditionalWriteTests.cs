@@ -10,6 +10,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Applications;
 
 /// <summary>Conditional changes through two boards, whose daemons have the real locks.</summary>
+[Trait("Run", "slow")]
 public sealed class ConditionalWriteTests(MariaDbStage ring, MySqlStage mysql)
 {
     private readonly string _name = $"c-{Guid.NewGuid():N}";

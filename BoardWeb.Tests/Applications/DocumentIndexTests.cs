@@ -12,6 +12,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Applications;
 
 /// <summary>An index on a field never changes which documents a query finds.</summary>
+[Trait("Run", "slow")]
 public sealed class DocumentIndexTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Fact]

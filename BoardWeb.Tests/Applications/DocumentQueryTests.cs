@@ -11,7 +11,7 @@ namespace Connect.BoardWeb.Tests.Applications;
 /// <summary>The conditions of queries, and the texts that are documents.</summary>
 public sealed class DocumentQueryTests(MariaDbStage ring, MySqlStage mysql)
 {
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task All_conditions_apply_with_and_without_indexes(string engine)
     {

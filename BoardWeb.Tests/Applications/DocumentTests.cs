@@ -11,6 +11,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Applications;
 
 /// <summary>The data service through its API.</summary>
+[Trait("Run", "slow")]
 public sealed class DocumentTests(MariaDbStage ring, MySqlStage mysql)
 {
     private readonly string _name = $"c-{Guid.NewGuid():N}";

@@ -8,6 +8,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
 namespace Connect.BoardWeb.Tests.Applications;
 
+[Trait("Run", "slow")]
 public sealed class GalleryExportTests(MariaDbStage ring)
 {
     [Fact]

@@ -11,6 +11,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Applications;
 
 /// <summary>The form of a gallery without scripts, and the keys and order of its pictures.</summary>
+[Trait("Run", "slow")]
 public sealed class GalleryFormTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory]

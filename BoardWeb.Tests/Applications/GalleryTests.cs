@@ -11,6 +11,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Applications;
 
 /// <summary>Galleries through the calls of gallery clients and through their pages.</summary>
+[Trait("Run", "slow")]
 public sealed class GalleryTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory]

@@ -41,7 +41,7 @@ public sealed class ItemSearchTests(MariaDbStage ring, MySqlStage mysql)
         static Guid IdIn(int month) => Guid.CreateVersion7(new(2026, month, 2, 0, 0, 0, TimeSpan.Zero));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Both_nodes_find_a_ride_by_its_current_words_until_it_is_cancelled_or_erased(string engine)
     {
@@ -67,7 +67,7 @@ public sealed class ItemSearchTests(MariaDbStage ring, MySqlStage mysql)
         await ExpectAsync(channel, "bonn");
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Only_readers_of_the_channel_find_its_rides_and_the_page_leads_to_all_of_them()
     {
         using var channel = await CreateAsync(ring, "rides", "members");

@@ -13,6 +13,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Applications;
 
 /// <summary>Rides through their API.</summary>
+[Trait("Run", "slow")]
 public sealed partial class RideTests(MariaDbStage ring, MySqlStage mysql)
 {
     private static readonly string Day = $"{DateTime.UtcNow.AddDays(3):yyyy-MM-dd}",

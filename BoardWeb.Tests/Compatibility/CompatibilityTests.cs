@@ -23,6 +23,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Compatibility;
 
 /// <summary>What the previous release offered still exists, and what any release stored still opens.</summary>
+[Trait("Run", "slow")]
 public sealed class CompatibilityTests(MariaDbStage stage)
 {
     /// <summary>Fields of answers that depend on the ring, on the design and wording of pages, or on the day of the test.</summary>

@@ -8,6 +8,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Data;
 
 /// <summary>How a board asks its daemon about copies.</summary>
+[Trait("Run", "slow")]
 public sealed class AckConnectionTests : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("connect-ack-").FullName;

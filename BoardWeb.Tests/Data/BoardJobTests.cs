@@ -53,7 +53,7 @@ public sealed class BoardJobTests(MariaDbStage stage)
         Assert.All(stage.A.Service<JobRunner>().Names, name => Assert.Contains($"`{name}`", page, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task The_daemon_hears_of_a_job_that_keeps_failing_but_not_what_the_server_has_quoted()
     {
         var time = new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromMinutes(1) };

@@ -11,6 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Data;
 
 /// <summary>Rows with odd ids and late rows, on a server of their own.</summary>
+[Trait("Run", "slow")]
 public sealed class ChangeFeedTests
 {
     private const long Other = 77;

@@ -12,7 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Data;
 
 /// <summary>What pages show at once, although they may be late.</summary>
-[Trait("Always", "yes")]
+[Trait("Run", "slow")]
 public sealed class LatePageTests
 {
     [Theory]

@@ -11,6 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Data;
 
 /// <summary>Work that waits longer than its deadline behind other work. <see cref="Web.FailureTests"/> has the silent server.</summary>
+[Trait("Run", "slow")]
 public sealed class OverloadedServerTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory]

@@ -20,6 +20,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Data;
 
 /// <summary>Rows are added, replaced and deleted behind the watermarks of a board, and its daemon reports a new version.</summary>
+[Trait("Run", "slow")]
 public sealed class RepairedRowsTests(MariaDbStage mariaDb)
 {
     [Theory, Trait("Run", "all")]

@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Data;
 
+[Trait("Run", "slow")]
 public sealed class SharedReadTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Fact]

@@ -18,6 +18,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Data;
 
 /// <summary>Batches, acknowledgements and retries of writes.</summary>
+[Trait("Run", "slow")]
 public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
 {
     /// <summary>Without HTTP, because a slow machine does not receive a hundred requests at the same time.</summary>

@@ -20,6 +20,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Data;
 
 /// <summary>What somebody decides after seeing a row outranks that row, whatever the clocks say.</summary>
+[Trait("Run", "slow")]
 public sealed class WrongClockDecisionTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1),

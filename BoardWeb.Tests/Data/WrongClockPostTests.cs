@@ -20,6 +20,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Data;
 
 /// <summary>Posts from a wrong clock are shown, and disturb no later ones.</summary>
+[Trait("Run", "slow")]
 public sealed class WrongClockPostTests
 {
     private static readonly TimeSpan Month = TimeSpan.FromDays(30);

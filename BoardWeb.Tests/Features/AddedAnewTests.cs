@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>An event or a poll that is added after a removal begins without answers.</summary>
+[Trait("Run", "slow")]
 public sealed class AddedAnewTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
 
+[Trait("Run", "slow")]
 public sealed class AnswerTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory]

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
 
+[Trait("Run", "slow")]
 public sealed class BlockTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Fact]

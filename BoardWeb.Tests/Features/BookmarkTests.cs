@@ -11,6 +11,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
 
+[Trait("Run", "slow")]
 public sealed class BookmarkTests(MariaDbStage ring, MySqlStage mysql)
 {
     private static int _lastOrigin = 4800;

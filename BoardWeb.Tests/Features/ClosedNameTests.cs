@@ -10,6 +10,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>The names of a closed account leave the texts of others, wherever these are read.</summary>
+[Trait("Run", "slow")]
 public sealed class ClosedNameTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

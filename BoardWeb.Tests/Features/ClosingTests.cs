@@ -14,6 +14,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
 namespace Connect.BoardWeb.Tests.Features;
 
+[Trait("Run", "slow")]
 public sealed class ClosingTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Mentions and the headings of quotes follow the name of their person.</summary>
+[Trait("Run", "slow")]
 public sealed class CurrentNameTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

@@ -101,7 +101,7 @@ public sealed partial class EventTests
         Assert.Equal(plan, plan.Next(NewYear));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Another_program_reads_each_date_of_a_series_and_which_one_is_cancelled()
     {
         using var ann = await TestAccount.NewAsync(ring, ring.A, "administrator");
@@ -153,7 +153,7 @@ public sealed partial class EventTests
         static string UidOf(JsonNode? entry) => $"{entry!["uid"]}";
     }
 
-    [Theory, InlineData("MariaDB"), InlineData("MySQL")]
+    [Theory, InlineData("MariaDB"), InlineData("MySQL"), Trait("Run", "slow")]
     public async Task Answers_and_cancellations_count_for_one_date_also_after_a_rewind_a_move_and_a_merge(string engine)
     {
         var stage = StageOn.Of(engine, ring, mysql);
@@ -208,7 +208,7 @@ public sealed partial class EventTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_rewind_restores_the_dates_of_a_moved_series_that_was_removed_and_added_again()
     {
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
@@ -232,7 +232,7 @@ public sealed partial class EventTests
         await ada.CallAsync($"DELETE {address}");
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_post_stays_if_a_move_cannot_copy_all_its_rows()
     {
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");

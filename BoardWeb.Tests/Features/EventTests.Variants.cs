@@ -141,7 +141,7 @@ public sealed partial class EventTests
         Assert.Equal(expected, string.Join(' ', implied.Select(answer => answer.Day!.Value.Day)));
     }
 
-    [Theory, InlineData("MariaDB"), InlineData("MySQL")]
+    [Theory, InlineData("MariaDB"), InlineData("MySQL"), Trait("Run", "slow")]
     public async Task A_date_keeps_its_own_time_and_place_after_a_rewind_and_a_move_and_loses_them_with_its_event(string engine)
     {
         var stage = StageOn.Of(engine, ring, mysql);
@@ -215,7 +215,7 @@ public sealed partial class EventTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task With_HTTPS_the_address_is_in_no_link_that_apps_may_fetch_without_it()
     {
         await using var node = await BoardNode.StartAsync(ring.Server, "n3", settings => settings.Web.PublicUrl = "https://club.example");

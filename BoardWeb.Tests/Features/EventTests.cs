@@ -37,7 +37,7 @@ public sealed partial class EventTests(MariaDbStage ring, MySqlStage mysql)
             Assert.Equal(plan, EventForm.Of(plan).Read().Body!.Read(null, now).Plan);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Another_program_reads_the_right_times_across_the_start_of_summer_time()
     {
         using var ann = await TestAccount.NewAsync(ring, ring.A, "administrator");
@@ -83,7 +83,7 @@ public sealed partial class EventTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal($"{events[0]!["uid"]} CANCELLED", $"{single["uid"]} {single["status"]}");
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task An_event_has_the_readers_of_its_post_and_a_rewind_brings_it_back()
     {
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");

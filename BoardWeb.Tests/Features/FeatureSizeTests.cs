@@ -5,6 +5,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>A feature that needs more files outside its folder lacks a hook.</summary>
+[Trait("Run", "slow")]
 public sealed class FeatureSizeTests
 {
     private static readonly string[] Projects = ["BoardWeb", "Cli", "Importers", "Node", "RingDaemon"];

@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Channels for ideas and for support, and templates.</summary>
+[Trait("Run", "slow")]
 public sealed class IdeaTests(MariaDbStage ring)
 {
     [Fact]

@@ -9,6 +9,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>What two merged accounts have done counts as one person's. Private things need a proof.</summary>
+[Trait("Run", "slow")]
 public sealed class MergedPersonTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

@@ -10,6 +10,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>A removal covers all that is shown under one name.</summary>
+[Trait("Run", "slow")]
 public sealed class MergedRemovalTests(MariaDbStage stage) : IAsyncLifetime
 {
     private SignedUp _part = null!,

@@ -10,6 +10,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
 namespace Connect.BoardWeb.Tests.Features;
 
+[Trait("Run", "slow")]
 public sealed class MergingTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory]

@@ -7,6 +7,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
 namespace Connect.BoardWeb.Tests.Features;
 
+[Trait("Run", "slow")]
 public sealed class PollTests(MariaDbStage ring, MySqlStage mysql)
 {
     private static DateTimeOffset Now => DateTimeOffset.UtcNow;

@@ -52,7 +52,7 @@ public sealed class PreviewFetchTests
     public void Only_the_last_paragraph_gives_way_to_its_card(string body, bool endsText) =>
         Assert.Equal(endsText, Assert.Single(PreviewAddress.In(body, null)).EndsText);
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("<TITLE>\n Fish &amp;\n chips </TITLE>", "Fish & chips")]
     [InlineData("<title>C</title><meta name=twitter:title content=B><meta content='A' property='og:title'>", "A")]
     [InlineData("<title>C</title><meta property=og:title content=''><meta name=twitter:title content=B>", "B")]
@@ -81,7 +81,7 @@ public sealed class PreviewFetchTests
         Assert.Null(PageSummary.OfVideo(new(Page, "[1]"u8.ToArray(), null)));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Addresses_that_are_not_public_are_refused_without_a_connection_also_after_a_redirect()
     {
         await using var site = await PreviewSite.StartAsync();

@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Removing an event or a poll takes the answers of other people with it.</summary>
+[Trait("Run", "slow")]
 public sealed class RemovalQuestionTests(MariaDbStage mariaDb)
 {
     [Theory, InlineData("event", "its 1 answer"), InlineData("poll", "“Ulm?” is removed with all its votes")]

@@ -19,6 +19,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Undoing all that one person has decided.</summary>
+[Trait("Run", "slow")]
 public sealed class RewindTests(MariaDbStage ring)
 {
     private static readonly (string, string) Allowed = ("AllowMoreReaders", "true");

@@ -8,6 +8,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>A rewind takes held and reported posts back to a channel that has its own moderators.</summary>
+[Trait("Run", "slow")]
 public sealed class RewoundMoveTests(MariaDbStage ring)
 {
     [Fact]

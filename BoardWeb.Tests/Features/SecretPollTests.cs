@@ -9,6 +9,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Nothing tells the totals of a secret poll before it closes, and no vote can follow them.</summary>
+[Trait("Run", "slow")]
 public sealed class SecretPollTests(MariaDbStage ring)
 {
     private const string NoResult = ": Tea , Coffee , Water ";

@@ -14,6 +14,7 @@ using static Connect.BoardWeb.Tests.Publishing.SimultaneousEditTests;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Posts that all writers of a channel can edit. <c>IdeaSidesTests</c> has the partitions.</summary>
+[Trait("Run", "slow")]
 public sealed class SharedPostTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Fact]

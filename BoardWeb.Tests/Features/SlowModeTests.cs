@@ -11,6 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Members wait between their posts in a topic.</summary>
+[Trait("Run", "slow")]
 public sealed class SlowModeTests(MariaDbStage ring)
 {
     [Fact]

@@ -12,6 +12,7 @@ using static Connect.BoardWeb.Tests.Publishing.SimultaneousEditTests;
 
 namespace Connect.BoardWeb.Tests.Features;
 
+[Trait("Run", "slow")]
 public sealed class TaskTests(MariaDbStage ring)
 {
     [Theory]

@@ -9,6 +9,7 @@ using static Connect.BoardWeb.Tests.Publishing.SimultaneousEditTests;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Ben adds a line to Ann's shared list, and then Cem and Ann tick a job each. <c>TickSidesTests</c> has the partitions.</summary>
+[Trait("Run", "slow")]
 public sealed class TickedWordsTests(MariaDbStage ring) : IAsyncLifetime
 {
     private const string Jobs = "- [ ] soup\n- [ ] tea",

@@ -5,6 +5,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Setting timers. <c>TimedSidesTests</c> lets them fire.</summary>
+[Trait("Run", "slow")]
 public sealed class TimerTests(MariaDbStage ring)
 {
     [Fact]

@@ -15,6 +15,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Features;
 
 /// <summary>Views of topics, and the lists of top topics.</summary>
+[Trait("Run", "slow")]
 public sealed class ViewTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Fact]

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
 
+[Trait("Run", "slow")]
 public sealed class WhoReactedTests(MariaDbStage ring)
 {
     [Fact]

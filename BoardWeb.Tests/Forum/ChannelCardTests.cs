@@ -29,7 +29,7 @@ public sealed class ChannelCardTests(MariaDbStage ring)
     [InlineData(":no such name:", null)]
     public void A_channel_takes_one_emoji_or_its_name(string typed, string? stored) => Assert.Equal(stored, ChannelEmoji.Read(typed));
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_card_counts_and_names_only_the_topics_that_its_reader_can_see()
     {
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
@@ -73,7 +73,7 @@ public sealed class ChannelCardTests(MariaDbStage ring)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_picture_has_the_readers_of_its_channel_until_it_is_replaced()
     {
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
@@ -109,7 +109,7 @@ public sealed class ChannelCardTests(MariaDbStage ring)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task An_export_brings_the_addresses_the_emoji_and_the_picture_to_another_board()
     {
         await using OwnStage from = new(Engine.MariaDB),

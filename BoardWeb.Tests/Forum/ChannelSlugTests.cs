@@ -17,6 +17,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Forum;
 
+[Trait("Run", "slow")]
 public sealed class ChannelSlugTests(MariaDbStage ring, MySqlStage mysql)
 {
     private readonly string _old = $"old-{PageTests.Unique()}",

@@ -38,7 +38,7 @@ public sealed class CodeColorTests
         Assert.All(page.QuerySelectorAll("code *"), element => Assert.Equal(("span", 1), (element.LocalName, element.Attributes.Length)));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("")]
     [InlineData("text")]
     [InlineData("unknown")]
@@ -76,7 +76,7 @@ public sealed class CodeColorTests
         Assert.Equal(before, (await ColorAsync("javascript", "let a = `${1}`;")).Replace("language-javascript", "language-js"));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Slow_code_stays_plain_and_uses_up_only_its_own_budget_for_a_while()
     {
         var clock = new FakeTimeProvider();

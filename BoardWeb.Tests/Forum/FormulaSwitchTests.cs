@@ -9,7 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Forum;
 
 /// <summary>These tests need a board that this release has founded.</summary>
-[Collection<OnSpamBoard>]
+[Collection<OnSpamBoard>, Trait("Run", "slow")]
 public sealed class FormulaSwitchTests(SpamBoard board)
 {
     private const string Body = @"Optimum $x^*$ and $y^*$ in $\{1, 2*3*4\}$";

@@ -57,7 +57,7 @@ public sealed class FormulaTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Usual_formulas_become_MathML_and_only_their_post_gets_the_styles()
     {
         var post = await SetAsync(string.Concat(Usual.Select(tex => $"```math\n{tex}\n```\n")) + "$x^*$, $`y`$, $$z$$\n\n$$\na\n$$");
@@ -70,7 +70,7 @@ public sealed class FormulaTests
         Assert.Empty((await SetAsync("It costs $5.\n\n```sh\necho $a\n```")).QuerySelectorAll("link"));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Long_code_below_a_formula_is_folded()
     {
         var code = $"```\n{string.Concat(Enumerable.Repeat("line\n", 100))}```";
@@ -101,7 +101,7 @@ public sealed class FormulaTests
         Assert.DoesNotContain("900", post.QuerySelector("math")?.OuterHtml ?? "", StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_wrong_or_huge_formula_is_shown_as_typed_and_the_next_one_is_set()
     {
         string[] refused =
@@ -126,7 +126,7 @@ public sealed class FormulaTests
         Assert.Equal((FormulaHtml.MaxSource / 1000, 2), (many.QuerySelectorAll("math").Length, many.QuerySelectorAll("code").Length));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_slow_formula_is_shown_as_typed_and_uses_up_the_budget_for_a_while()
     {
         var clock = new FakeTimeProvider();

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Forum;
 
+[Trait("Run", "slow")]
 public sealed class LinkingTopicTests(MariaDbStage ring)
 {
     [Fact]

@@ -11,6 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Forum;
 
 /// <summary>The work for a page is limited, whatever people have written.</summary>
+[Trait("Run", "slow")]
 public sealed class LongPostTests(MariaDbStage ring)
 {
     [Fact]

@@ -46,7 +46,7 @@ public sealed class OldPageTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.InRange(plain, 200, 4000);
     }
 
-    [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
+    [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines)), Trait("Run", "slow")]
     public async Task A_page_equals_that_of_the_whole_rule_and_needs_it_only_for_a_post_that_is_not_public(string engine)
     {
         var stage = StageOn.Of(engine, mariaDb, mysql);

@@ -20,6 +20,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Forum;
 
 /// <summary>Channels and topics that not everybody can see.</summary>
+[Trait("Run", "slow")]
 public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysql)
 {
     /// <summary>Endpoints that do not end. Other tests of this class and DrawingTests read them. A new one needs such a test too.</summary>

@@ -13,6 +13,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Forum;
 
 /// <summary>Reactions to posts.</summary>
+[Trait("Run", "slow")]
 public sealed class ReactionTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private static readonly string[] People = ["Author", "Ann", "Bob", "Dora"];

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Forum;
 
+[Trait("Run", "slow")]
 public sealed class StaffMarkTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

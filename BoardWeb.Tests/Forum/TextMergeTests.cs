@@ -101,7 +101,7 @@ public sealed class TextMergeTests
     }
 
     /// <summary>Lists with equal lines, empty lines, moves and whole rewrites.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Generated_pairs_of_edits_lose_no_line_without_asking() => Assert.All(Enumerable.Range(0, 5000), seed =>
         {
             var random = new Random(seed);
@@ -122,7 +122,7 @@ public sealed class TextMergeTests
             Assert.Empty(lines.Except(saved).Except(own).Except([""]));
         });
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Generated_edits_of_different_lines_never_ask() => Assert.All(Enumerable.Range(0, 5000), seed =>
         {
             var random = new Random(seed);

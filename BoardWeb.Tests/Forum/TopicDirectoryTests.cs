@@ -119,7 +119,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
         IEnumerable<Guid> Of(Viewer viewer) => table.ConversationsOf(viewer, null, 9).Select(p => p.Topic);
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("MariaDB")]
     [InlineData("MySQL", Traits = ["Run", "all"])]
     public async Task Two_topics_with_one_request_key_count_once_and_become_private_together_in_any_order_of_arrival(string engine)
@@ -167,7 +167,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("MariaDB")]
     [InlineData("MySQL", Traits = ["Run", "all"])]
     public async Task The_channel_list_shows_the_time_of_the_latest_visible_post_of_a_channel(string engine)
@@ -205,7 +205,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
     }
 
     /// <summary>Other requests that read the directory at the same time must not delay a new topic.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_page_shows_every_topic_that_was_created_before_the_request()
     {
         var slug = await ChannelAsync(mariaDb);

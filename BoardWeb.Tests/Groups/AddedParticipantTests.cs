@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Groups;
 
 /// <summary>Adding somebody to a conversation shows them nothing that a new message could not.</summary>
+[Trait("Run", "slow")]
 public sealed class AddedParticipantTests(MariaDbStage stage)
 {
     [Fact]

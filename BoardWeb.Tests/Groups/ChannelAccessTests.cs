@@ -12,6 +12,7 @@ using static Connect.BoardWeb.Tests.Groups.GroupCalls;
 namespace Connect.BoardWeb.Tests.Groups;
 
 /// <summary>Who can write in a channel, and subchannels.</summary>
+[Trait("Run", "slow")]
 public sealed class ChannelAccessTests(MariaDbStage ring)
 {
     private const string Topic = "{'title':'Hello','body':'Hello'}",

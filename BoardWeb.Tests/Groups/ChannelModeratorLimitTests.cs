@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Groups;
 
 /// <summary>What moderators of a channel cannot bring about on any path.</summary>
+[Trait("Run", "slow")]
 public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifetime
 {
     private const string Allow = "'allowMoreReaders':true";

@@ -11,6 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Groups;
 
 /// <summary>Moderators of single channels.</summary>
+[Trait("Run", "slow")]
 public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Hide = "{'hidden':true}";

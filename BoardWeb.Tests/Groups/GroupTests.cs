@@ -11,6 +11,7 @@ using static Connect.BoardWeb.Tests.Groups.GroupCalls;
 
 namespace Connect.BoardWeb.Tests.Groups;
 
+[Trait("Run", "slow")]
 public sealed class GroupTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

@@ -10,6 +10,7 @@ using static Connect.BoardWeb.Tests.Groups.GroupCalls;
 
 namespace Connect.BoardWeb.Tests.Groups;
 
+[Trait("Run", "slow")]
 public sealed class JoiningTests(MariaDbStage ring)
 {
     [Fact]

@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Groups;
 
 /// <summary>Messages to groups, titles, the one set of names, and what newcomers can reach.</summary>
+[Trait("Run", "slow")]
 public sealed class ReachingTests(MariaDbStage ring)
 {
     [Fact]

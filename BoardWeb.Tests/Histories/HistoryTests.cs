@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Histories;
 
 /// <summary>What a board shows depends only on its rows, and nobody reads what is not theirs (docs/internals/histories.md).</summary>
+[Trait("Run", "slow")]
 public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, HistoryTests.Schemas schemas) : IClassFixture<HistoryTests.Schemas>
 {
     [Theory]
@@ -64,7 +65,7 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
     }
 
     /// <summary><c>scripts/test --all histories</c> runs it.</summary>
-    [Fact(Explicit = true), Trait("Part", "histories")]
+    [Fact(Explicit = true), Trait("Run", "all"), Trait("Part", "histories")]
     public async Task No_history_in_the_given_time_has_a_difference_or_a_leak()
     {
         var (search, answers) = (new SeedSearch(), 0);

@@ -11,6 +11,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Integrations;
 
+[Trait("Run", "slow")]
 public sealed class BackupPageTests
 {
     [Fact]

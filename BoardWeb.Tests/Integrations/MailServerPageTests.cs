@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Tests.Integrations;
 /// <summary>The mail server is set in the browser. Each story needs a board of its own, which has only its owner at first.</summary>
 public sealed class MailServerPageTests
 {
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task The_owner_sets_up_mail_for_all_nodes_and_needs_a_code_once_somebody_has_joined()
     {
         await using var server = await Server.StartAsync(Engine.MariaDB);

@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations;
 
 /// <summary>A running board follows the file that its daemon writes.</summary>
+[Trait("Run", "slow")]
 public sealed class RingSettingsTests(MariaDbStage stage)
 {
     [Fact]

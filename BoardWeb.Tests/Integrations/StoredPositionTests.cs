@@ -9,6 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations;
 
 /// <summary>The search and the webhooks continue from positions of their own.</summary>
+[Trait("Run", "slow")]
 public sealed class StoredPositionTests
 {
     [Theory]

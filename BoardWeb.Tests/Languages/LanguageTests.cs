@@ -145,7 +145,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             Assert.All(HardCodedError().Matches(File.ReadAllText(file)).Select(m => m.Value), fault => Assert.Fail($"{file}: {fault}"));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Every_page_is_completely_German_for_a_German_browser()
     {
         var foreign = new List<string>();
@@ -472,7 +472,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         Assert.StartsWith("Hello <b>Ann</b>", digest.ToLetter("Connect").Lead, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task The_default_language_applies_when_the_browser_asks_for_none()
     {
         await using var node = await BoardNode.StartAsync(ring.Server, "n3", s => s.Web.Language = "de");

@@ -16,6 +16,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Languages;
 
 /// <summary>The texts and languages of an owner, and the language of an account. It changes its board, so it has its own.</summary>
+[Trait("Run", "slow")]
 public sealed class OwnTextTests(MariaDbStage shared) : IAsyncLifetime
 {
     private const string Arabic = $"""

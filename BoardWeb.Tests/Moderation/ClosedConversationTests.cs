@@ -10,6 +10,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>The log and the queue of a moderator do not depend on conversations that this moderator cannot open.</summary>
+[Trait("Run", "slow")]
 public sealed class ClosedConversationTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>What follows from locking, hiding or emptying a topic.</summary>
+[Trait("Run", "slow")]
 public sealed class ClosedTopicTests(MariaDbStage ring)
 {
     [Fact]

@@ -5,6 +5,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>Staff edit and delete a post while its topic is removed with its author.</summary>
+[Trait("Run", "slow")]
 public sealed class DeletedWhileRemovedTests(MariaDbStage ring)
 {
     [Fact]

@@ -16,6 +16,7 @@ namespace Connect.BoardWeb.Tests.Moderation;
 /// <summary>Ann is a member who moderates a channel and owns a group. She tries a listed word in every text that others would read. A new
 /// text field of the API needs a call here, or a line in <c>unguarded.txt</c>. One of a page needs a line in
 /// <c>page-fields.txt</c>.</summary>
+[Trait("Run", "slow")]
 public sealed class GuardedTextTests : IAsyncLifetime
 {
     private const string Word = "blorp";

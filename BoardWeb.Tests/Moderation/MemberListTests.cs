@@ -13,6 +13,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>The overview, the list of members, and the panel about a person.</summary>
+[Trait("Run", "slow")]
 public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>Roles, bans, reports, decisions about topics and channels, and the moderation log.</summary>
+[Trait("Run", "slow")]
 public sealed class ModerationTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Attack = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";

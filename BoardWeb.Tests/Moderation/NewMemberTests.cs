@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>Posting limits for new members.</summary>
+[Trait("Run", "slow")]
 public sealed class NewMemberTests(MariaDbStage mariaDb)
 {
     private const string Links = "see https://one.example and [two](https://two.example)";

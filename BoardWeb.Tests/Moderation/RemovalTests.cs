@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>Banning somebody and removing all that they wrote, and what deleting leaves behind.</summary>
+[Trait("Run", "slow")]
 public sealed class RemovalTests(MariaDbStage ring, MySqlStage mysql)
 {
     private static int _lastOrigin = 4950;

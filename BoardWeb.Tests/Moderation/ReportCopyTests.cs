@@ -9,6 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>A report holds what was reported, until it is decided.</summary>
+[Trait("Run", "slow")]
 public sealed class ReportCopyTests(MariaDbStage ring)
 {
     [Fact]

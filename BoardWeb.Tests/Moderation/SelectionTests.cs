@@ -9,6 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>Acting on several topics, posts or reports at once, and undoing it.</summary>
+[Trait("Run", "slow")]
 public sealed class SelectionTests(MariaDbStage ring)
 {
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>Renamed topics, and what authors learn about the decisions of moderators.</summary>
+[Trait("Run", "slow")]
 public sealed class TopicEditingTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Attack = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";

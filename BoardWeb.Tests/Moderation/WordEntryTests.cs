@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Tests.Moderation;
 public sealed class WordEntryTests(MariaDbStage ring)
 {
     /// <remarks>W stands for a word that no other test uses.</remarks>
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("W$$", @"You **W\$\$**!", "I have W question, and W $$ bill. SoW$$")]
     [InlineData("$W", "Oh $W.", "We W the target for 5$ W, $Ws")]
     [InlineData("W+", "Only W＋", "We meet on W May: W + 2")]

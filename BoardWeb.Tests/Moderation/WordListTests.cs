@@ -13,6 +13,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>The list of words that are not allowed in posts.</summary>
+[Trait("Run", "slow")]
 public sealed class WordListTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Script = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";

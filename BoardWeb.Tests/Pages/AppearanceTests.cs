@@ -14,6 +14,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>An administrator changes the appearance on one node, and others see it on another. Each test has a ring of its own.</summary>
+[Trait("Run", "slow")]
 public sealed class AppearanceTests : IAsyncLifetime
 {
     private const string OwnSheet = "link[href^='/look/own/']",

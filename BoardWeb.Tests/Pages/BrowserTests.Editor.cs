@@ -11,7 +11,7 @@ public sealed partial class BrowserTests
 {
     private const string Bundle = "**/js/rich-text.min.js*";
 
-    [Fact, Trait("Always", "yes")]
+    [Fact]
     public async Task A_new_member_quotes_formats_and_uploads_over_the_page_of_a_phone()
     {
         var topic = await ring.TopicAsync("Spring launch", "The crane costs ~~20~~ 30 euro, see [the list](https://example.org/list).");

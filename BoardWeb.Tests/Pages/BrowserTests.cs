@@ -14,6 +14,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>Pages in a real browser. Set CONNECT_SCREENSHOTS to a folder to save screenshots there.</summary>
+[Trait("Run", "slow")]
 public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromium) : IClassFixture<BrowserTests.Chromium>
 {
     /// <summary>Milliseconds until a page must have the expected content. Long, because other tests run at the same time.</summary>

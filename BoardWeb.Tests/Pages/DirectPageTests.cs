@@ -16,6 +16,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>A page that is filled into the frame of another one equals the page that the views render for a client without gzip.</summary>
+[Trait("Run", "slow")]
 public sealed partial class DirectPageTests(MariaDbStage ring)
 {
     /// <summary>The first reader of an old topic gets cards that are written directly, and later members get kept ones.</summary>

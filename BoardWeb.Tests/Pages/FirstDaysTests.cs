@@ -13,6 +13,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>An owner keeps a board that began with the demonstration. It is one story, because it needs a server of its own.</summary>
+[Trait("Run", "slow")]
 public sealed class FirstDaysTests : IAsyncLifetime
 {
     private AccessBoard _board = null!;

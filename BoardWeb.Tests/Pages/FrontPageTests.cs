@@ -11,6 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>An administrator chooses a look without scripts on one node, and others see it on another.</summary>
+[Trait("Run", "slow")]
 public sealed class FrontPageTests : IAsyncLifetime
 {
     private const string Palette = "head link[href^='/look/palette.css']",

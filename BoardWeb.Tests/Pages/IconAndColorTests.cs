@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Pages;
 
+[Trait("Run", "slow")]
 public sealed class IconAndColorTests
 {
     [Theory]

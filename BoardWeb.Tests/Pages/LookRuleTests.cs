@@ -20,7 +20,7 @@ public sealed class LookRuleTests
         Assert.All(Colors, color => Assert.Equal((color, true), (HeaderColors.InLight(color).Ground, HeaderColors.InDark(color).IsDark)));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData(false)]
     [InlineData(true)]
     public void All_colors_of_text_can_be_read_on_a_background_of_any_color(bool isDark)

@@ -17,6 +17,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>The pages of members consist of shared fragments. Nothing in them is outdated or meant for somebody else.</summary>
+[Trait("Run", "slow")]
 public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Fact]

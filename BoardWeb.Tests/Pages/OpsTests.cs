@@ -146,7 +146,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         Assert.Matches(@"^administrator\.[0-9a-f]{8}@console$", by);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task An_action_that_is_refused_or_unknown_has_no_form()
     {
         using var browser = await AdministratorAsync();
@@ -178,7 +178,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         Assert.Contains(" maintenance off n2 ", page.QuerySelector("main .notice code")!.TextContent, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Actions_ask_for_the_password_again_but_looking_does_not()
     {
         const string Address = "/ops/do/rejoin/n2";
@@ -245,7 +245,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         Assert.Equal(288, page.QuerySelector("#chart-posts li")!.GetAttribute("data-points")!.Split(',').Length);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task The_first_page_with_all_its_files_has_less_than_100_KB()
     {
         await using var node = await BoardNode.StartAsync(_stage.Server, "n4");

@@ -64,7 +64,7 @@ public sealed class OutdatedFormTests(AccessBoards boards)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_moderator_does_not_remove_an_avatar_that_came_after_the_one_that_they_saw()
     {
         var board = await boards.OnAsync();

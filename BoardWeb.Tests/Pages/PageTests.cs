@@ -209,7 +209,7 @@ public sealed class PageTests(MariaDbStage ring)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_form_sent_twice_creates_one_post_unless_the_text_changed()
     {
         using var reader = new PlainBrowser(ring.A.Url);
@@ -279,7 +279,7 @@ public sealed class PageTests(MariaDbStage ring)
         Assert.Equal(HttpStatusCode.BadRequest, reader.Status);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_long_topic_is_split_into_pages_that_link_to_each_other()
     {
         var today = $"{DateTime.UtcNow:yyyy-MM-dd}";

@@ -15,6 +15,7 @@ namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>Members share the rendered front page and channels. A page without compression is always rendered by its views, so it shows
 /// what a member must get.</summary>
+[Trait("Run", "slow")]
 public sealed class SharedListTests(MariaDbStage ring)
 {
     private const string Token = "[name=__RequestVerificationToken]";

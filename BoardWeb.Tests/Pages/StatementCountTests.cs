@@ -16,7 +16,7 @@ public sealed class StatementCountTests(MariaDbStage ring)
 {
     /// <summary>The reader has unread topics, as most readers have. One statement asks whether anything has arrived. Simultaneous requests
     /// share it.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Further_pages_of_a_member_need_few_SQL_statements()
     {
         // A post whose id is ahead of the clock needs a further step of the feed. An earlier test can have caused such ids.

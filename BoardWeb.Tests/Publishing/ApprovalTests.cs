@@ -22,6 +22,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>Posts and topics that are held for review before others can see them.</summary>
+[Trait("Run", "slow")]
 public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Script = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";

@@ -8,6 +8,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>The texts of the board name only files that their readers can see.</summary>
+[Trait("Run", "slow")]
 public sealed class BoardTextFileTests(MariaDbStage ring)
 {
     [Theory]

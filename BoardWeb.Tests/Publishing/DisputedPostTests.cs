@@ -10,6 +10,7 @@ namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>Two sides of a partition give a post different private places. Whatever is opened, it gets no readers without a
 /// review.</summary>
+[Trait("Run", "slow")]
 public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) : IClassFixture<SharedSides>, IAsyncLifetime
 {
     private readonly string _word = $"zq{Guid.NewGuid():N}";

@@ -37,7 +37,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal("", page.QuerySelector("#body")!.TextContent.Trim());
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("reply", "")]
     [InlineData("quote", "> Which knot?")]
     public async Task A_guest_who_wants_to_answer_a_post_signs_up_and_gets_the_form(string link, string text)
@@ -53,7 +53,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
         Assert.EndsWith(text, page.QuerySelector("#body")!.TextContent.Trim(), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_draft_keeps_tags_and_a_poll_also_without_a_text_until_it_is_discarded()
     {
         using var reader = new PlainBrowser(ring.A.Url);
@@ -98,7 +98,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal("", (await reader.GoAsync("/new-topic")).QuerySelector("#body")!.TextContent.Trim());
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("topic-general", "/c/general/new")]
     [InlineData("message-", "/new-message")]
     public async Task A_draft_of_an_earlier_release_is_in_its_form_until_it_is_posted(string place, string address)
@@ -125,7 +125,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     /// <summary>A form names its author. Nobody else gets the text, and nobody can save a text for somebody else.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Only_the_author_of_a_form_gets_its_text()
     {
         using var reader = new PlainBrowser(ring.A.Url);
@@ -171,7 +171,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Empty(await phone.ListAsync(me, default));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_draft_above_the_limit_is_refused_with_the_reason_and_deletes_no_other()
     {
         using var reader = new PlainBrowser(ring.A.Url);

@@ -16,6 +16,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>TextErasure posts: the board hides them at once, then the daemon removes their text from the rows.</summary>
+[Trait("Run", "slow")]
 public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory]

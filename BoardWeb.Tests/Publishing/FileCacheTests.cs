@@ -15,6 +15,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>Both boards use a real Redis server.</summary>
+[Trait("Run", "slow")]
 public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
 {
     private LocalRedis _redis = null!;

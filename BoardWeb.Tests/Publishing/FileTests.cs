@@ -26,7 +26,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
     /// <summary>Words that appear in a picture with metadata.</summary>
     private static readonly string[] MetadataWords = ["Exif", "Spy cam", "GPS", "ns.adobe", "Photoshop"];
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task A_photo_is_rotated_served_by_every_node_and_has_no_metadata(string engine)
     {
@@ -177,7 +177,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(("text/plain", charset), (answer.Content.Headers.ContentType!.MediaType, answer.Content.Headers.ContentType.CharSet));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Unknown_empty_and_damaged_files_are_rejected_with_an_explanation()
     {
         using var admin = mariaDb.Admin(mariaDb.A);
@@ -215,7 +215,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Decompression_bombs_are_refused_by_their_size()
     {
         using var admin = mariaDb.Admin(mariaDb.A);
@@ -436,7 +436,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/f/{Guid.NewGuid()}/x.png")).StatusCode);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Requests_that_are_too_large_are_rejected()
     {
         using var ann = mariaDb.A.Client(await mariaDb.MemberAsync($"Ann {PageTests.Unique()}"));
@@ -528,7 +528,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
     }
 
     /// <summary>An import accepts only names that cleaning does not change.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Cleaning_a_clean_file_name_does_not_change_it()
     {
         var random = new Random(29);
@@ -627,7 +627,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(bytes, await admin.GetByteArrayAsync($"/f/{id}/from-afar.txt"));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task A_deleted_file_is_hidden_and_only_moderators_can_restore_what_they_deleted(string engine)
     {
@@ -685,7 +685,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(HttpStatusCode.Forbidden, (await SendAsync(banned, "x.txt", "text"u8.ToArray())).Status);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Forms_upload_files_without_JavaScript_and_keep_them_after_an_error()
     {
         using var reader = new PlainBrowser(mariaDb.A.Url);
@@ -764,7 +764,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Empty((await reader.GoAsync("/files")).QuerySelectorAll(".list li"));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData(1080, 10_000, 640, 5926, "tall")]
     [InlineData(9000, 900, 6400, 640, "wide", Traits = ["Run", "all"])]
     [InlineData(1500, 900, 1280, 768, null, Traits = ["Run", "all"])]

@@ -18,6 +18,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>A file is as visible as the places in which its owner shows it.</summary>
+[Trait("Run", "slow")]
 public sealed class FileVisibilityTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Everybody = "owner moderator other guest",

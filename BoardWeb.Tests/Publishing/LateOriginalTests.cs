@@ -17,6 +17,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>A failed node has saved a request, and its rows arrive after people have used those of the repeated request.</summary>
+[Trait("Run", "slow")]
 public sealed class LateOriginalTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     /// <summary>The origin of the failed node. Its ids must increase, and other tests do not use it.</summary>

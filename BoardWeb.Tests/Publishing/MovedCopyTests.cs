@@ -16,6 +16,7 @@ namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>A moved post is a copy. What was decided about one of them holds for all, and a copy tells nobody more than its
 /// place.</summary>
+[Trait("Run", "slow")]
 public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, SharedSides shared) : IClassFixture<SharedSides>, IAsyncLifetime
 {
     private readonly string _word = $"zq{Guid.NewGuid():N}";

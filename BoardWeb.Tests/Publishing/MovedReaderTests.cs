@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>What belongs to the readers of posts moves with them.</summary>
+[Trait("Run", "slow")]
 public sealed class MovedReaderTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory]

@@ -10,6 +10,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>Photos of phones pass the limits of requests and the quotas.</summary>
+[Trait("Run", "slow")]
 public sealed class PhotoUploadTests(MariaDbStage stage)
 {
     [Fact]

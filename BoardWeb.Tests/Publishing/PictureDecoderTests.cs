@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Tests.Publishing;
 /// <summary>The real decoder in its process, without a board.</summary>
 public sealed class PictureDecoderTests
 {
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData(16_320, 12_240, 3072, 2304)]
     [InlineData(32_768, 400, 16_384, 200, Traits = ["Run", "all"])]
     public async Task The_largest_photos_and_panoramas_are_scaled_down(int width, int height, int keptWidth, int keptHeight)
@@ -29,7 +29,7 @@ public sealed class PictureDecoderTests
         AssertColor([0, 0, 255], kept[40 - redX, 40 - redY]);
     }
 
-    [Theory, InlineData(100), InlineData(250)]
+    [Theory, InlineData(100), InlineData(250), Trait("Run", "slow")]
     public async Task A_logo_with_many_blurs_fills_its_box(int page)
     {
         var shapes = Enumerable.Repeat("<circle cx='50' cy='50' r='45' fill='red' filter='url(#soft)'/>", 9);

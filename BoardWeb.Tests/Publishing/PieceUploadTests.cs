@@ -22,7 +22,7 @@ public sealed class PieceUploadTests(MariaDbStage stage)
 
     private const string Location = "+59.3293+018.0686/";
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task An_upload_continues_on_another_node_and_its_repetitions_give_one_file_without_a_location()
     {
         var token = await MemberAsync();

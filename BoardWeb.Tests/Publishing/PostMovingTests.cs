@@ -14,6 +14,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>Moderators move posts to new and existing topics.</summary>
+[Trait("Run", "slow")]
 public sealed class PostMovingTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory]

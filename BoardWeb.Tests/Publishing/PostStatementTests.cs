@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>How many SQL statements and transactions writing needs.</summary>
+[Trait("Run", "slow")]
 public sealed class PostStatementTests(MariaDbStage ring)
 {
     /// <summary>A transaction inserts the post and the read mark, and a query returns its position. A key adds a check.</summary>

@@ -13,6 +13,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary><see cref="Posting"/> checks every text itself. The API and the pages answer with its refusals.</summary>
+[Trait("Run", "slow")]
 public sealed class PostingTests(MariaDbStage stage)
 {
     private const string TwoLinks = "https://one.example https://two.example";

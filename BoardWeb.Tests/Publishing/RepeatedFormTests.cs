@@ -8,7 +8,7 @@ namespace Connect.BoardWeb.Tests.Publishing;
 /// <summary>"Post", "Back" and "Post" again. The browser then shows the text in a new form, as if it had been typed again.</summary>
 public sealed class RepeatedFormTests(MariaDbStage ring)
 {
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_reply_that_is_sent_again_after_going_back_exists_once()
     {
         using var reader = new PlainBrowser(ring.A.Url);

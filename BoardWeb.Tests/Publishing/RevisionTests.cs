@@ -85,7 +85,7 @@ public sealed class RevisionTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.False((await GetAsync(other, post)).GetProperty("deleted").GetBoolean());
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Editing_and_the_history_work_without_JavaScript()
     {
         using var reader = new PlainBrowser(mariaDb.A.Url);

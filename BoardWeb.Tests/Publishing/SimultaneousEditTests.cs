@@ -8,6 +8,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Publishing;
 
 /// <summary>Forms that were opened before somebody else saved.</summary>
+[Trait("Run", "slow")]
 public sealed class SimultaneousEditTests(MariaDbStage ring)
 {
     [Fact]

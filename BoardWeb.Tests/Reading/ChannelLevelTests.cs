@@ -5,6 +5,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>Followed and muted channels.</summary>
+[Trait("Run", "slow")]
 public sealed class ChannelLevelTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory]

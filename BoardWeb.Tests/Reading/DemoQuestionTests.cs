@@ -9,6 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>The quality of the ranking, with model-labelled questions about the demonstration.</summary>
+[Trait("Run", "slow")]
 public sealed class DemoQuestionTests
 {
     /// <summary>The mean of 1 / place of the right topic. It leaves room for changes of the demonstration.</summary>

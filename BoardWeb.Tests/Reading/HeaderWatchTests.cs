@@ -11,6 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>Rows find the open pages whose bell they change.</summary>
+[Trait("Run", "slow")]
 public sealed class HeaderWatchTests(MariaDbStage ring)
 {
     private const string Job = "header numbers";

@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>What a reader may not see changes no answer of the search.</summary>
+[Trait("Run", "slow")]
 public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private readonly string _word = $"w{PageTests.Unique()}";

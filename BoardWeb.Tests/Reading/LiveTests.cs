@@ -22,6 +22,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>Open pages get new posts through server-sent events.</summary>
+[Trait("Run", "slow")]
 public sealed class LiveTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Fact]

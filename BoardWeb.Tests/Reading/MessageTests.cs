@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>How private messages reach people, and how people get away from them.</summary>
+[Trait("Run", "slow")]
 public sealed class MessageTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory]

@@ -9,6 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>Channels, people, groups and tags in the search. <see cref="AppearanceTests"/> has the pages.</summary>
+[Trait("Run", "slow")]
 public sealed class NameSearchTests(MariaDbStage stage)
 {
     private readonly string _word = $"w{PageTests.Unique().ToLowerInvariant()}";

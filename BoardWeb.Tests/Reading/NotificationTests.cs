@@ -22,7 +22,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Attack = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task A_topic_read_on_one_node_is_read_on_every_node(string engine)
     {
@@ -218,7 +218,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task A_page_does_not_wait_for_its_read_mark_or_fail_without_it(string engine)
     {
@@ -272,7 +272,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         );
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Posting_in_a_topic_follows_it_unless_it_is_muted(string engine)
     {
@@ -328,7 +328,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Empty(await NotificationsAsync(ann));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Replies_and_mentions_are_counted_until_they_are_seen_on_any_node(string engine)
     {
@@ -397,7 +397,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.StartsWith("/signin", guest.Path, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task The_API_lists_notifications_in_pages_and_marks_them_as_seen(string engine)
     {

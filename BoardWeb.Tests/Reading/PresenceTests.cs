@@ -18,6 +18,7 @@ using static Connect.BoardWeb.Tests.Reading.LiveTests;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>Presence: who has a topic open on any node. The daemons of the two boards exchange it.</summary>
+[Trait("Run", "slow")]
 public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Fact]

@@ -9,6 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>A member looks for an old answer. Each test has a channel of its own.</summary>
+[Trait("Run", "slow")]
 public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
 {
     private TestAccount _mona = null!;

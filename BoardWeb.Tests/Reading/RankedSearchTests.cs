@@ -10,6 +10,7 @@ using static Connect.BoardWeb.Tests.Reading.HiddenMatchTests;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>The search with the best topics first.</summary>
+[Trait("Run", "slow")]
 public sealed class RankedSearchTests(MariaDbStage stage)
 {
     private readonly string _word = $"w{PageTests.Unique()}";

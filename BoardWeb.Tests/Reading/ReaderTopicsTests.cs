@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>How far somebody has read topics, and their notification levels.</summary>
+[Trait("Run", "slow")]
 public sealed class ReaderTopicsTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory]

@@ -57,7 +57,7 @@ public sealed class SearchIndexTests(MariaDbStage stage)
         Assert.False(Has(word));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_new_index_goes_on_below_its_newest_posts_after_a_restart_and_a_regular_is_not_held()
     {
         var word = $"w{PageTests.Unique()}";

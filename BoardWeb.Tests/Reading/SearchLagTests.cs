@@ -11,6 +11,7 @@ using static Connect.BoardWeb.Tests.Reading.HiddenMatchTests;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>What holds while the index is behind the rows, or cannot be used.</summary>
+[Trait("Run", "slow")]
 public sealed class SearchLagTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Fact]

@@ -17,7 +17,7 @@ namespace Connect.BoardWeb.Tests.Reading;
 /// <summary>Search on the whole board and within a topic.</summary>
 public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Search_on_every_node_reflects_new_edited_deleted_and_hidden_posts(string engine)
     {
@@ -62,7 +62,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(HttpStatusCode.NotFound, (await ann.GetAsync($"/api/v1/search?q={word}&topic={other}")).StatusCode);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Following_the_cursor_returns_every_result_once()
     {
         using var admin = mariaDb.Admin(mariaDb.A);
@@ -122,7 +122,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
             search.WrittenByAsync(author, before, limit, reader, CancellationToken.None);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Filters_find_posts_by_channel_author_and_date_and_follow_moved_topics()
     {
         var (name, word, slug) = ($"Ann {PageTests.Unique()}", Word(), $"s{Guid.NewGuid():N}"[..12]);
@@ -212,7 +212,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync($"/search?q=x&topic={Guid.NewGuid()}")).StatusCode);
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("deleted")]
     [InlineData("spoilt", Traits = ["Run", "all"])]
     [InlineData("of another ring", Traits = ["Run", "all"])]
@@ -240,7 +240,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_board_that_cannot_create_its_index_works_and_search_returns_503()
     {
         await using var board = await BoardNode.StartAsync(mariaDb.Server, "n8", s => s.Web.SearchFile = "/proc/nowhere/search.db");

@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>A channel includes those of its subchannels that the reader can see.</summary>
+[Trait("Run", "slow")]
 public sealed class SubchannelTests(MariaDbStage ring)
 {
     [Fact]

@@ -11,6 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>Topics that are suggested for a search, and for the title of a new topic.</summary>
+[Trait("Run", "slow")]
 public sealed class SuggestionTests(MariaDbStage stage)
 {
     private readonly string _word = $"w{PageTests.Unique()}";

@@ -57,7 +57,7 @@ public sealed class TopicListTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.True(items.FindIndex(t => t.GetProperty("id").GetGuid() == bread) > items.IndexOf(item));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task One_link_leads_from_unread_post_to_unread_post_through_all_channels_on_any_node()
     {
         using var admin = mariaDb.Admin(mariaDb.A);
@@ -106,7 +106,7 @@ public sealed class TopicListTests(MariaDbStage mariaDb, MySqlStage mysql)
     }
 
     /// <summary>Pages come from memory. After any history they must say the same as the rows.</summary>
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Numbers_people_and_titles_on_pages_match_the_rows_after_a_random_history(string engine)
     {

@@ -5,6 +5,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>Topics that are marked as unread again.</summary>
+[Trait("Run", "slow")]
 public sealed class UnreadMarkTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory]

@@ -11,7 +11,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Reading;
 
 /// <summary>The read marks of pages, on a board that saves them only when it must.</summary>
-[Trait("Always", "yes")]
+[Trait("Run", "slow")]
 public sealed class UnsavedMarkTests
 {
     [Fact]

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
+using Xunit;
 
 namespace Connect.BoardWeb.Tests.Stage;
 
@@ -83,6 +84,7 @@ public sealed class Server : IAsyncDisposable
 
     private static async Task<string> MakeTemplateAsync(Engine engine)
     {
+        Assert.True(File.Exists(BinariesOf(engine).Executable), $"{engine} is not installed. Run: scripts/setup --quick");
         var template = Directory.CreateTempSubdirectory("board-template-").FullName;
         AppDomain.CurrentDomain.ProcessExit += (_, _) => Directory.Delete(template, recursive: true);
         var (empty, data) = (Path.Combine(template, "empty"), Path.Combine(template, "data"));

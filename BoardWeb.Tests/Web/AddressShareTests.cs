@@ -60,7 +60,7 @@ public sealed class AddressShareTests(MariaDbStage ring)
         (await second).Dispose();
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Long_texts_use_up_the_budget_and_then_wait_for_the_turn_of_their_address()
     {
         var budget = new WorkBudget(_time);

@@ -20,6 +20,7 @@ namespace Connect.BoardWeb.Tests.Web;
 
 /// <summary>Forged forms, injected HTML and SQL, redirects and sessions. The pages come from the routing table, so new ones are tested
 /// too.</summary>
+[Trait("Run", "slow")]
 public sealed class AttackTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Script = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";

@@ -14,7 +14,7 @@ public sealed class ClientShareTests(MariaDbStage ring)
 {
     private static readonly string Longest = new('x', PostRules.MaxBodyBytes);
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_client_that_uses_its_whole_share_waits_and_others_are_served()
     {
         await EachWaitingAsync("2001:db8:4", async (resource, path, served, network) =>

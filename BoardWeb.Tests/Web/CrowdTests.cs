@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Web;
 
 /// <summary>A real board whose room for guests stays full, because the clock of its admission stands still.</summary>
+[Trait("Run", "slow")]
 public sealed class CrowdTests(MariaDbStage ring)
 {
     [Fact]

@@ -18,6 +18,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Web;
 
 /// <summary>Failures of the database server and the daemon, and limits on requests.</summary>
+[Trait("Run", "slow")]
 public sealed class FailureTests(MariaDbStage ring)
 {
     /// <summary>Sessions of the board that have waited for a lock for more than 4 s.</summary>

@@ -13,6 +13,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Web;
 
 /// <summary>The cache of pages for guests, and compression.</summary>
+[Trait("Run", "slow")]
 public sealed class GuestPageCacheTests(MariaDbStage ring)
 {
     [Theory]

@@ -44,7 +44,7 @@ public sealed class LoadTestTests(MariaDbStage stage) : IDisposable
         Assert.StartsWith("second,requests,ok,", await File.ReadAllTextAsync(Report("csv")), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_load_test_fails_if_pages_are_slower_than_allowed()
     {
         await stage.TopicAsync("Read by simulated guests");

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Web;
 
+[Trait("Run", "slow")]
 public sealed class ServedScriptTests(MariaDbStage ring)
 {
     [Fact]

@@ -91,7 +91,7 @@ public sealed class SharedPageTests
         Assert.Equal(2, site.Renderings);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_request_after_a_change_never_gets_a_page_that_was_begun_before()
     {
         await using var site = await Site.StartAsync();
@@ -106,7 +106,7 @@ public sealed class SharedPageTests
         Assert.Equal(2, site.Renderings);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Nobody_waits_for_a_page_after_the_deadline()
     {
         await using var site = await Site.StartAsync();
@@ -137,7 +137,7 @@ public sealed class SharedPageTests
         Assert.Equal("new", (await site.GetAsync()).Text);
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData(1)]
     [InlineData(2)]
     public async Task A_crawler_cannot_push_a_page_out_and_its_own_pages_leave(int requestsForEach)

@@ -17,6 +17,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Web;
 
+[Trait("Run", "slow")]
 public sealed partial class WarmUpTests(MariaDbStage stage)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

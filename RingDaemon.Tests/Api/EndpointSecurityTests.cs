@@ -28,7 +28,7 @@ public sealed class EndpointSecurityTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _daemon.DisposeAsync();
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Every_call_but_the_open_ones_needs_the_token()
     {
         var routes = _daemon.Routes();
@@ -51,7 +51,7 @@ public sealed class EndpointSecurityTests : IAsyncLifetime
         }
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("/")]
     [InlineData("/v1")]
     [InlineData("/v1/nothing")]

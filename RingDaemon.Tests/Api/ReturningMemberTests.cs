@@ -12,7 +12,7 @@ namespace Connect.RingDaemon.Tests.Api;
 /// <param name="daemon">The daemon of n1, which waits for its database server.</param>
 public sealed class ReturningMemberTests(DaemonAlone daemon) : IClassFixture<DaemonAlone>
 {
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_member_whose_daemon_waits_for_its_server_is_not_dead() =>
         Assert.StartsWith("n1 is not dead", await FindAsync("n1", daemon.Port), StringComparison.Ordinal);
 

@@ -13,7 +13,7 @@ public sealed class RingHistoryTests
 
     private long Now => _time.GetUtcNow().ToUnixTimeSeconds();
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void The_history_keeps_one_hour_and_one_day_and_forgets_a_silent_node()
     {
         _history.Record("gone", new(Now));

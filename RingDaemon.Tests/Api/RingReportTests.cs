@@ -63,7 +63,7 @@ public sealed class RingReportTests
     public void What_is_written_is_what_is_read() =>
         Assert.Equivalent(Reports.Ring(3), DaemonJson.Write(Reports.Ring(3)).Read<RingReport>(), strict: true);
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Each_problem_has_its_node_reason_and_fix()
     {
         var report = Reports.Ring(1) with

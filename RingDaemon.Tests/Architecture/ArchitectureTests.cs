@@ -47,7 +47,7 @@ public sealed class ArchitectureTests
         ["loadtests/Engine"] = new(typeof(RingUnderTest).Assembly, "Connect.LoadTests"),
     };
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("Node")]
     [InlineData("RingDaemon")]
     [InlineData("Cli")]
@@ -62,7 +62,7 @@ public sealed class ArchitectureTests
         Assert.True(cycles.Count == 0, string.Join('\n', cycles));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("Node")]
     [InlineData("RingDaemon")]
     [InlineData("Cli")]

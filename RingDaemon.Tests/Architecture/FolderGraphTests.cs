@@ -1,6 +1,7 @@
 namespace Connect.RingDaemon.Tests.Architecture
 {
     /// <summary>Tests <see cref="FolderGraph"/> on three sample folders.</summary>
+    [Trait("Run", "slow")]
     public sealed class FolderGraphTests
     {
         private static readonly FolderGraph Sample = new(typeof(FolderGraphTests).Assembly, "Connect.RingDaemon.Tests.Architecture.Sample");

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Architecture;
 
+[Trait("Run", "slow")]
 public sealed class LicenseTests
 {
     [Theory]

@@ -7,6 +7,7 @@ using Connect.RingDaemon.Tests.Local;
 namespace Connect.RingDaemon.Tests.Architecture;
 
 /// <summary>The real <c>scripts/test</c> and <c>scripts/release</c>, in a small checkout whose tests only note that they ran.</summary>
+[Trait("Run", "slow")]
 public sealed class TestQueueTests : IDisposable
 {
     private const string Stories = "Connect.RingDaemon.Tests.Cluster.";

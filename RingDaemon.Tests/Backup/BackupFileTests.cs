@@ -10,6 +10,7 @@ using static Connect.RingDaemon.Tests.Backup.TestBackups;
 
 namespace Connect.RingDaemon.Tests.Backup;
 
+[Trait("Run", "slow")]
 public sealed class BackupFileTests : IDisposable
 {
     private const int Chunk = AgeCipher.ChunkBytes + AgeCipher.TagBytes;

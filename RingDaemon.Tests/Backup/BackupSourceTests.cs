@@ -35,7 +35,7 @@ public sealed class BackupSourceTests : IRingProgress, IDisposable
         _temporary.Dispose();
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task It_waits_for_a_daemon_that_is_slow_and_for_a_node_that_is_behind_and_says_so()
     {
         Serve(() =>

@@ -19,6 +19,7 @@ using Dapper;
 
 namespace Connect.RingDaemon.Tests.Backup;
 
+[Trait("Run", "slow")]
 public sealed class MariaDbChainTests(TestServers servers, ChainServers shared) : ChainTests(servers, shared, Engine.MariaDB);
 
 [Trait("Run", "all")]

@@ -9,6 +9,7 @@ using Connect.RingDaemon.Tests.Local;
 
 namespace Connect.RingDaemon.Tests.Backup;
 
+[Trait("Run", "slow")]
 public sealed class EnvironmentFileTests : IDisposable
 {
     private readonly TemporaryFolder _temporary = new();

@@ -11,6 +11,7 @@ using Connect.RingDaemon.Tests.Replication;
 
 namespace Connect.RingDaemon.Tests.Backup;
 
+[Trait("Run", "slow")]
 public sealed class MariaDbLossTests(TestServers servers, ChainServers shared) : LossTests(servers, shared, Engine.MariaDB);
 
 [Trait("Run", "all")]

@@ -7,6 +7,7 @@ using Connect.RingDaemon.Tests.Local;
 
 namespace Connect.RingDaemon.Tests.Backup;
 
+[Trait("Run", "slow")]
 public sealed class ObjectListTests : IDisposable
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch.AddDays(100);

@@ -11,6 +11,7 @@ using Connect.RingDaemon.Tests.Local;
 namespace Connect.RingDaemon.Tests.Backup;
 
 /// <summary>The targets and recovery sheets that releases have written (CONTRIBUTING.md, "Compatibility").</summary>
+[Trait("Run", "slow")]
 public sealed class ReleasedTargetTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

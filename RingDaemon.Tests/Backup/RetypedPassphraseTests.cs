@@ -3,6 +3,7 @@ using Connect.Node.Settings;
 
 namespace Connect.RingDaemon.Tests.Backup;
 
+[Trait("Run", "slow")]
 public sealed class RetypedPassphraseTests
 {
     private const string Printed = "abcd-efgh-jkmn-pqrs-tvwx-yz23-4567";

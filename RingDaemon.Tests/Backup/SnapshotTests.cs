@@ -19,6 +19,7 @@ using static Connect.RingDaemon.Tests.Backup.TestBackups;
 namespace Connect.RingDaemon.Tests.Backup;
 
 /// <summary>Backup and restore between two real servers.</summary>
+[Trait("Run", "slow")]
 public sealed class SnapshotTests(TestServers servers) : IDisposable
 {
     private readonly TemporaryFolder _temporary = new();

@@ -17,6 +17,7 @@ using static Connect.RingDaemon.Tests.Backup.TestBackups;
 namespace Connect.RingDaemon.Tests.Backup;
 
 /// <summary>Which ring and which settings a restore takes. It needs no server.</summary>
+[Trait("Run", "slow")]
 public sealed class TakeOverTests : IDisposable
 {
     private static readonly BackupTarget Source = new(

@@ -20,6 +20,7 @@ using static Connect.RingDaemon.Tests.Backup.TestBackups;
 namespace Connect.RingDaemon.Tests.Backup;
 
 /// <summary>A board that returns after its takeover. Each board is its settings and its watch, with a real folder as the target.</summary>
+[Trait("Run", "slow")]
 public sealed class TwoBoardsTests : IDisposable
 {
     private static readonly Passphrase Another = new("another long passphrase") { WorkFactor = 10 };

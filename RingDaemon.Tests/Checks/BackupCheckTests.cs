@@ -6,6 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Connect.RingDaemon.Tests.Checks;
 
+[Trait("Run", "slow")]
 public sealed class BackupCheckTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

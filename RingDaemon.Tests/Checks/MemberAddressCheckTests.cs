@@ -12,6 +12,7 @@ namespace Connect.RingDaemon.Tests.Checks;
 
 /// <summary>Nodes without certificates. The test's connections come from 127.0.0.1. The node believes that it has another
 /// address.</summary>
+[Trait("Run", "slow")]
 public sealed class MemberAddressCheckTests(TestServers servers)
 {
     private const string Here = "127.0.0.1",

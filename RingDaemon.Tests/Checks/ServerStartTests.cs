@@ -11,6 +11,7 @@ using Connect.RingDaemon.Tests.Ring;
 namespace Connect.RingDaemon.Tests.Checks;
 
 /// <summary>What the start of a node's database server does with its binary logs and its system tables.</summary>
+[Trait("Run", "slow")]
 public sealed class ServerStartTests(TestServers servers) : IDisposable
 {
     private const string Expiry = "SELECT @@GLOBAL.binlog_expire_logs_seconds";

@@ -14,6 +14,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Checks;
 
+[Trait("Run", "slow")]
 public sealed class SilentDiskCheckTests
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);

@@ -12,6 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Connect.RingDaemon.Tests.Checks;
 
 /// <summary>Logs and replaced programs, with real processes.</summary>
+[Trait("Run", "slow")]
 public sealed class UpkeepFileTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -137,7 +137,7 @@ public sealed class CommandLineTests : IDisposable
         Assert.Matches("(?s)missing not found.*connect token create", error);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task An_export_can_come_from_a_named_pipe_and_a_pipe_without_a_writer_is_explained()
     {
         var (pipe, file, token) = (_temporary.At("pipe"), _temporary.At("board.jsonl"), _temporary.At("token"));

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Connect.RingDaemon.Tests.Cli;
 
+[Trait("Run", "slow")]
 public sealed class SlowDaemonTests : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();

@@ -16,6 +16,7 @@ using Connect.RingDaemon.Tests.Local;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
+[Trait("Run", "slow")]
 public sealed class MariaDbBackupStories() : BackupStories(Engine.MariaDB);
 
 [Trait("Run", "all")]

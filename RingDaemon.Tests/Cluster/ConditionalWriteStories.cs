@@ -101,7 +101,7 @@ public abstract class ConditionalWriteStories(TestRing ring)
 public sealed class NamespacedRingOfThree() : TestRing(Engine.MariaDB, namespaces: true);
 
 /// <summary>Conditional changes on both sides of a partition. It needs root for network namespaces.</summary>
-[Collection("rings with wires"), Trait("Part", "networks")]
+[Collection("rings with wires"), Trait("Part", "networks"), Trait("Run", "slow")]
 public sealed class MinorityWriteStories(NamespacedRingOfThree ring) : IClassFixture<NamespacedRingOfThree>
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

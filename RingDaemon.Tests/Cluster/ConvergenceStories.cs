@@ -18,7 +18,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed class MariaDbConvergenceStories(MariaDbRing ring) : ConvergenceStories(ring);
 
 [Collection<MySqlRing>, Trait("Run", "all")]

@@ -7,7 +7,7 @@ using Connect.RingDaemon.Replication;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed class MariaDbDeletionStories(MariaDbRing ring) : DeletionStories(ring);
 
 [Collection<MySqlRing>, Trait("Run", "all")]

@@ -3,7 +3,7 @@ using Xunit.Sdk;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed partial class EvidenceStories(MariaDbRing ring)
 {
     [Fact]

@@ -17,7 +17,7 @@ using Connect.RingDaemon.Membership.Wire;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed class MariaDbKeyRotationStories(MariaDbRing ring) : KeyRotationStories(ring)
 {
     /// <summary>With one engine only: what differs between them is in <c>AccountPasswordsTests</c>.</summary>

@@ -7,7 +7,7 @@ using Connect.RingDaemon.LoadBalancing;
 namespace Connect.RingDaemon.Tests.Cluster;
 
 /// <summary>HAProxy's quick probe in front of real boards.</summary>
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed class ProbeStories(MariaDbRing ring)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

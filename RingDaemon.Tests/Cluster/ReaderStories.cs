@@ -6,7 +6,7 @@ namespace Connect.RingDaemon.Tests.Cluster;
 
 /// <summary>What people see in a browser while the ring is healthy and while a node fails. Each story ends with a healthy ring.</summary>
 /// <remarks>Set CONNECT_SCREENSHOTS to a folder to save pictures of the pages.</remarks>
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed class ReaderStories(MariaDbRing ring, Chromium chromium) : IClassFixture<Chromium>
 {
     private static readonly string? Screenshots = Environment.GetEnvironmentVariable("CONNECT_SCREENSHOTS");

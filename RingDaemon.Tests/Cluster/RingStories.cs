@@ -18,14 +18,14 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed class MariaDbRingStories(MariaDbRing ring) : RingStories(ring);
 
 [Collection<MySqlRing>, Trait("Run", "all")]
 public sealed class MySqlRingStories(MySqlRing ring) : RingStories(ring);
 
-/// <summary>The one story on MySQL that every test run has.</summary>
-[Collection<MySqlRing>]
+/// <summary>The one story on MySQL that CI runs.</summary>
+[Collection<MySqlRing>, Trait("Run", "slow")]
 public sealed class MySqlFailoverStories(MySqlRing ring)
 {
     [Fact]
@@ -130,7 +130,7 @@ public abstract class RingStories(TestRing ring)
         await ring.EqualAsync();
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData(Target.Node)]
     [InlineData(Target.Mysql, Traits = ["Run", "all"])]
     public async Task A_frozen_node_is_bridged_and_rejoins_without_lost_posts(Target what)
@@ -298,7 +298,7 @@ public abstract class RingStories(TestRing ring)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_node_that_lost_its_data_returns_with_a_new_identity_and_all_rows()
     {
         await ring.BeginAsync();
@@ -331,7 +331,7 @@ public abstract class RingStories(TestRing ring)
         await ring.EqualAsync();
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Maintenance_takes_a_node_out_of_the_ring_and_the_load_balancer_and_back()
     {
         await ring.BeginAsync();
@@ -363,7 +363,7 @@ public abstract class RingStories(TestRing ring)
         await ring.RingOfAsync("n1", "n2", "n3");
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Status_returns_exit_code_3_with_reason_and_fix_while_the_load_balancer_is_frozen()
     {
         await ring.BeginAsync();
@@ -439,7 +439,7 @@ public abstract class RingStories(TestRing ring)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Packets_that_are_invalid_replayed_or_from_another_cluster_are_dropped_and_counted()
     {
         await ring.BeginAsync();
@@ -479,7 +479,7 @@ public abstract class RingStories(TestRing ring)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_node_that_may_not_join_is_told_why_and_nothing_changes()
     {
         await ring.BeginAsync();

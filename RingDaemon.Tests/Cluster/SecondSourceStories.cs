@@ -5,7 +5,7 @@ using Dapper;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed class MariaDbSecondSourceStories(MariaDbRing ring) : SecondSourceStories(ring);
 
 [Collection<MySqlRing>, Trait("Run", "all")]

@@ -13,6 +13,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Connect.RingDaemon.Tests.Cluster;
 
 /// <summary>Real nodes of <c>connect run</c> grow old.</summary>
+[Trait("Run", "slow")]
 public sealed class UpkeepStories
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -10,7 +10,7 @@ using Connect.RingDaemon.Ring;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed class MariaDbWrongDataStories(MariaDbRing ring) : WrongDataStories(ring);
 
 [Collection<MySqlRing>, Trait("Run", "all")]

@@ -3,6 +3,7 @@ using Connect.RingDaemon.Convergence;
 
 namespace Connect.RingDaemon.Tests.Convergence;
 
+[Trait("Run", "slow")]
 public sealed class BackgroundChecksumTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using FsCheck.Fluent;
 
 namespace Connect.RingDaemon.Tests.Convergence;
 
+[Trait("Run", "slow")]
 public sealed class DigestTreeTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

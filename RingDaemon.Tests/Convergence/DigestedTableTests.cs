@@ -3,6 +3,7 @@ using Connect.RingDaemon.Convergence;
 namespace Connect.RingDaemon.Tests.Convergence;
 
 /// <summary>The digests that a node keeps of its own rows, tested with every kind of change to the table.</summary>
+[Trait("Run", "slow")]
 public sealed class DigestedTableTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -8,6 +8,7 @@ using Dapper;
 namespace Connect.RingDaemon.Tests.Convergence;
 
 /// <summary>The digests of a table that gets rows all the time, so that it has no quiet moment.</summary>
+[Trait("Run", "slow")]
 public sealed class FloodedTableTests(TestServers servers)
 {
     private const int OldRows = 60_000,

@@ -8,6 +8,7 @@ using Dapper;
 
 namespace Connect.RingDaemon.Tests.Convergence;
 
+[Trait("Run", "slow")]
 public sealed class MariaDbReplicaTests(TestServers servers) : ReplicaStories(servers, Engine.MariaDB);
 
 [Trait("Run", "all")]

@@ -5,6 +5,7 @@ using Connect.RingDaemon.Tests.Daemon;
 
 namespace Connect.RingDaemon.Tests.Convergence;
 
+[Trait("Run", "slow")]
 public sealed class TableDigestsTests
 {
     [Theory]

@@ -9,6 +9,7 @@ using Dapper;
 
 namespace Connect.RingDaemon.Tests.Convergence;
 
+[Trait("Run", "slow")]
 public sealed class MariaDbErasingTests(TestServers servers) : TextErasureStories(servers, Engine.MariaDB);
 
 [Trait("Run", "all")]

@@ -25,7 +25,7 @@ public sealed class DepartureTests : IDisposable
         Assert.Contains("did not stop replicating (it does not answer)", _audit.Outcome, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_node_leaves_even_if_its_server_does_not_answer()
     {
         var departure = Of(() => new TaskCompletionSource().Task);

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Connect.RingDaemon.Tests.Daemon;
 
+[Trait("Run", "slow")]
 public sealed class EventLoopTests
 {
     /// <summary>A loop that is stuck must not take the memory of the machine with it.</summary>

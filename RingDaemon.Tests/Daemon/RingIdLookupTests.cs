@@ -45,7 +45,7 @@ public sealed class RingIdLookupTests
         Assert.Null(await calls.RingIdAsync(["n1"], Request, _time, Cancel));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_daemon_that_accepts_the_connection_but_does_not_answer_times_out()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);

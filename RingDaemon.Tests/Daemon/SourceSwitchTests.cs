@@ -46,7 +46,7 @@ public sealed class SourceSwitchTests
     }
 
     /// <summary>The filter with which the server gets past the transaction; null if no filter helps.</summary>
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData(ReplicationFilter.BoardAndAccounts)]
     [InlineData(ReplicationFilter.BoardOnly)]
     [InlineData(null)]

@@ -10,6 +10,7 @@ namespace Connect.RingDaemon.Tests.Foundation;
 
 /// <summary>The deadlines of <see cref="Database"/>, tested against a real server and one that accepts connections but never
 /// answers.</summary>
+[Trait("Run", "slow")]
 public sealed class DatabaseTests(TestServers servers)
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);

@@ -23,7 +23,7 @@ public sealed class GtidSetTests
             naive => string.Join(',', naive.Select(n => $"{n.Origin}:{n.Number}"))
         );
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void MariaDb_GTID_sets_behave_like_plain_sets() =>
         Check(
             Engine.MariaDB,

@@ -10,7 +10,7 @@ namespace Connect.RingDaemon.Tests.Foundation;
 [CollectionDefinition(DisableParallelization = true)]
 public sealed class RenewsSessions;
 
-[Collection<RenewsSessions>]
+[Collection<RenewsSessions>, Trait("Run", "slow")]
 public sealed class SessionRenewalTests(TestServers servers)
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);

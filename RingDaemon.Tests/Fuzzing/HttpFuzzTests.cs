@@ -10,7 +10,7 @@ namespace Connect.RingDaemon.Tests.Fuzzing;
 
 /// <summary>Sends malformed requests to the daemon's HTTP API over plain sockets. They start as real routes and bodies and are then
 /// damaged.</summary>
-[Collection("fuzz")]
+[Collection("fuzz"), Trait("Run", "slow")]
 public sealed class HttpFuzzTests : IAsyncLifetime
 {
     private const int Requests = 3000;

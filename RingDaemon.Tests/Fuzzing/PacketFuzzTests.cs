@@ -4,7 +4,7 @@ using System.Globalization;
 namespace Connect.RingDaemon.Tests.Fuzzing;
 
 /// <summary><c>scripts/fuzz</c> and <c>scripts/test --all</c> run this for longer.</summary>
-[Collection("fuzz")]
+[Collection("fuzz"), Trait("Run", "slow")]
 public sealed class PacketFuzzTests(ITestOutputHelper output)
 {
     /// <summary>The default number of packets: a few seconds on one core.</summary>

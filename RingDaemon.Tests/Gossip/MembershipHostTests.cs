@@ -32,7 +32,7 @@ public sealed class MembershipHostTests : IAsyncLifetime
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Three_members_find_each_other_detect_a_failure_and_accept_the_member_again()
     {
         await Found();
@@ -71,7 +71,7 @@ public sealed class MembershipHostTests : IAsyncLifetime
     }
 
     /// <summary>Each daemon used to stop searching after the first answer, so a ring of five became one of three and one of two.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Two_groups_of_members_merge_into_one()
     {
         await Start("n1");

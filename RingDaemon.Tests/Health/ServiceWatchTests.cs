@@ -6,6 +6,7 @@ using Xunit;
 namespace Connect.RingDaemon.Tests.Health;
 
 /// <summary>Uses real sockets on the loopback interface, because the kernel's reaction to a dead process is part of the test.</summary>
+[Trait("Run", "slow")]
 public sealed class ServiceWatchTests : IAsyncDisposable
 {
     /// <summary>No periodic check and no time-out happens while a test runs.</summary>

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Health;
 
+[Trait("Run", "slow")]
 public sealed class SilentMemberTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using Connect.RingDaemon.Tests.Local;
 namespace Connect.RingDaemon.Tests.Hosting;
 
 /// <summary>What a node gets from its owner's files, through the real Docker Compose. No container runs.</summary>
+[Trait("Run", "slow")]
 public sealed class ComposeFileTests : IDisposable
 {
     private const string Whole = "correct-horse-battery$staple9";

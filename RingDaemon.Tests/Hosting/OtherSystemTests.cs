@@ -5,6 +5,7 @@ using Connect.RingDaemon.Tests.Local;
 namespace Connect.RingDaemon.Tests.Hosting;
 
 /// <summary>A clone on other systems than Debian 12. Scripts stand in for the programs of these systems.</summary>
+[Trait("Run", "slow")]
 public sealed class OtherSystemTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -10,6 +10,7 @@ namespace Connect.RingDaemon.Tests.Hosting;
 
 /// <summary>The launcher on a machine that has only an older SDK. A server on loopback imitates Microsoft's, and its SDK is a
 /// script.</summary>
+[Trait("Run", "slow")]
 public sealed class PrivateSdkTests : IAsyncLifetime
 {
     private const string Machine = """

@@ -37,7 +37,7 @@ public sealed class KeyPlanTests
 
     /// <summary>Members and boards take steps in any order, leaders with outdated reports take over, and a rotation may stop at any step.
     /// Every member must still be able to open what any other member seals.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void All_members_can_read_each_other_at_every_step_and_a_rotation_always_ends()
     {
         for (var seed = 1; seed <= 2000; seed++)

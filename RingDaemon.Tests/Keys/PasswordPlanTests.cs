@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Keys;
 
+[Trait("Run", "slow")]
 public sealed class PasswordPlanTests
 {
     private const int Runs = 2000;

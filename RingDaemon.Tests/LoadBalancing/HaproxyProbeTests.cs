@@ -13,6 +13,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Connect.RingDaemon.Tests.LoadBalancing;
 
+[Trait("Run", "slow")]
 public sealed class InstalledHaproxyProbeTests : HaproxyProbeTests
 {
     protected override Task<string> ProgramAsync()

@@ -11,6 +11,7 @@ using Connect.RingDaemon.Tests.Local;
 
 namespace Connect.RingDaemon.Tests.LoadBalancing;
 
+[Trait("Run", "slow")]
 public sealed class InstalledHaproxyRepeatTests : HaproxyRepeatTests
 {
     protected override Task<string> ProgramAsync()

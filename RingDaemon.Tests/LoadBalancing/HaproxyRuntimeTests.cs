@@ -17,6 +17,7 @@ using Xunit;
 namespace Connect.RingDaemon.Tests.LoadBalancing;
 
 /// <summary>Runs a real HAProxy with the project's own configuration and two small boards behind it.</summary>
+[Trait("Run", "slow")]
 public sealed class HaproxyRuntimeTests : IAsyncLifetime
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(1);

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Connect.RingDaemon.Tests.LoadBalancing;
 
+[Trait("Run", "slow")]
 public sealed class InstalledHaproxyTests : MachineHaproxyTests
 {
     protected override Task<string> ProgramAsync()

@@ -47,7 +47,7 @@ public sealed class PortsTests
         Assert.Contains($"(process {Environment.ProcessId})", busy.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void A_port_that_is_in_use_only_over_UDP_is_reported()
     {
         using var socket = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));

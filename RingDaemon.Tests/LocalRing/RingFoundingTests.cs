@@ -2,6 +2,7 @@ using Connect.Cli.Local;
 
 namespace Connect.RingDaemon.Tests.Local;
 
+[Trait("Run", "slow")]
 public sealed class RingFoundingTests
 {
     [Theory, InlineData(3, true, null), InlineData(3, false, "why"), InlineData(1, true, "why")]

@@ -5,12 +5,14 @@ using Connect.RingDaemon.Replication;
 namespace Connect.RingDaemon.Tests.Manual;
 
 /// <summary>docs/start/guarantees.md agrees with what <c>scripts/test</c> runs.</summary>
+[Trait("Run", "slow")]
 public sealed partial class GuaranteeTests
 {
-    private const string Default = "default",
+    private const string Quick = "quick",
+        Full = "full",
         Long = "long";
 
-    /// <summary>The only reasons for a promise without a test in the default run, and the parts that have such tests.</summary>
+    /// <summary>The only reasons for a promise without a test in the full run, and the parts that have such tests.</summary>
     private static readonly Dictionary<string, string> PartsByNeed = new() { ["idle machine"] = "idle", ["other release"] = "upgrades" };
 
     [Fact]
@@ -20,31 +22,34 @@ public sealed partial class GuaranteeTests
         foreach (var (need, part) in PartsByNeed)
         foreach (var test in await ListAsync("--all", part))
             runs[test] = need;
+        foreach (var test in await ListAsync("--full"))
+            runs[test] = Full;
         foreach (var test in await ListAsync())
-            runs[test] = Default;
+            runs[test] = Quick;
 
         Assert.All(Rows(), row => Assert.Equal(row.Run, runs.GetValueOrDefault(row.Test, "no such test")));
     }
 
     [Fact]
-    public void Each_promise_meets_a_fault_in_the_default_run_unless_all_its_tests_need_more() =>
+    public void Each_promise_meets_a_fault_in_the_full_run_unless_all_its_tests_need_more() =>
         Assert.Empty(
             from row in Rows()
             group row by row.Promise into rows
-            where !rows.Any(row => row is { Run: Default, HasFault: true }) && !rows.All(row => PartsByNeed.ContainsKey(row.Run))
+            where !rows.Any(row => row is { Run: Quick or Full, HasFault: true }) && !rows.All(row => PartsByNeed.ContainsKey(row.Run))
             select rows.Key
         );
 
     [Fact]
-    public async Task The_default_run_leaves_to_the_full_one_only_tests_that_are_recorded_as_slow()
-    {
-        var costs = File.ReadAllText(Path.Combine(Programs.Repository, "config/tests/costs.json"));
-        var (usual, full) = (await ListAsync(), await ListAsync("--full"));
-
-        Assert.ProperSubset(full, usual);
-        Assert.All(full.Except(usual), test => Assert.Contains($".{test}\":", costs, StringComparison.Ordinal));
-        Assert.Contains("A_new_member_quotes_formats_and_uploads_over_the_page_of_a_phone", usual);
-    }
+    public async Task The_quick_run_has_a_ring_that_loses_a_node_and_a_history_of_private_places() =>
+        Assert.Superset(
+            new HashSet<string>
+            {
+                "A_killed_process_loses_no_acknowledged_post_and_its_node_rejoins",
+                "A_post_is_not_acknowledged_while_no_other_node_can_store_it",
+                "Each_reader_gets_of_private_places_what_the_model_says",
+            },
+            await ListAsync()
+        );
 
     /// <summary>The rows of all tables. An empty first cell continues the promise above it.</summary>
     private static List<Row> Rows()

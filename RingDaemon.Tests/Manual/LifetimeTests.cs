@@ -11,7 +11,7 @@ public sealed partial class LifetimeTests
 
     private static readonly string[] Configuration = ["aws", "container", "helm", "package", "systemd"];
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Each_certificate_key_and_log_of_the_product_is_registered()
     {
         var found = Sources()

@@ -6,6 +6,7 @@ using Connect.RingDaemon.Tests.Local;
 namespace Connect.RingDaemon.Tests.Manual;
 
 /// <summary>The manual names only files, headings and tests that exist, and the code names only pages that exist.</summary>
+[Trait("Run", "slow")]
 public sealed partial class LinkTests
 {
     private static readonly string Root = Programs.Repository;

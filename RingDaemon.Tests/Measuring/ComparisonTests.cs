@@ -170,7 +170,7 @@ public sealed class ComparisonTests
         Assert.Equal("connect", Assert.Single(lines).Value);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_run_that_fails_makes_the_result_void_and_says_why()
     {
         var series = new RunSeries(TextWriter.Null);

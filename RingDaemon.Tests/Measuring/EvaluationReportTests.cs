@@ -9,6 +9,7 @@ using Connect.RingDaemon.Tests.Local;
 namespace Connect.RingDaemon.Tests.Measuring;
 
 /// <summary>The page of <c>./connect load report-2012</c>, with invented measurements.</summary>
+[Trait("Run", "slow")]
 public sealed class EvaluationReportTests : IDisposable
 {
     private static readonly Provenance Source = Provenance.Now("./connect load");

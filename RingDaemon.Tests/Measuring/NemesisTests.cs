@@ -130,7 +130,7 @@ public sealed class NemesisTests
         Assert.NotEmpty(CopyCheck.Differences([equal[0]], ["n1", "n2"]));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void The_report_names_each_fault_escapes_its_texts_and_loads_no_other_files()
     {
         var fault = new FaultResult

@@ -16,7 +16,7 @@ public sealed class RevokedRightsTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_revocation_may_arrive_late()
     {
         _ledger.Add(Token);

@@ -120,7 +120,7 @@ public sealed class ScenarioRunTests : IClassFixture<ScriptedBoard>, IDisposable
         Assert.Equal((6, 6), (result.Load.Outcomes[Outcome.Ok], _board.Requests.Count(request => request == "/me?a%26b")));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Weights_choose_one_step_and_the_result_has_figures_for_each_step_and_node()
     {
         Answer(http =>
@@ -181,7 +181,7 @@ public sealed class ScenarioRunTests : IClassFixture<ScriptedBoard>, IDisposable
         Assert.Single(_board.Requests);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Only_the_terminal_gets_the_reason_for_the_first_error_of_a_step()
     {
         Answer(_ => Results.Problem("This request has no field 'titel'.", statusCode: 422));
@@ -222,7 +222,7 @@ public sealed class ScenarioRunTests : IClassFixture<ScriptedBoard>, IDisposable
         Assert.Contains((await RunAsync(Posting, token: null)).Void, reason => reason.Contains("--token-file", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_report_has_no_secrets_and_its_names_stay_text()
     {
         var file = _folder.Write(

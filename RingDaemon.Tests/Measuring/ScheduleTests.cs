@@ -37,7 +37,7 @@ public class ScheduleTests
                 .WithLoad(LoadSimulation.Inject(1, TimeSpan.FromSeconds(1)), LoadSimulation.KeepConstant(1, TimeSpan.FromSeconds(1)))
         );
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Requests_over_the_limit_of_open_requests_are_counted_and_make_the_run_void()
     {
         var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -58,7 +58,7 @@ public class ScheduleTests
         Assert.False(result.Passed);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Warm_up_requests_are_sent_but_not_counted()
     {
         var sent = 0;

@@ -5,6 +5,7 @@ using Xunit;
 namespace Connect.RingDaemon.Tests.Membership;
 
 /// <summary>Measures how fast a silent member is detected, in virtual time and over many seeds.</summary>
+[Trait("Run", "slow")]
 public sealed class DetectionTests(ITestOutputHelper output)
 {
     private const int Seeds = 300;

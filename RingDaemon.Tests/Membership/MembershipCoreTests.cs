@@ -137,7 +137,7 @@ public sealed class MembershipCoreTests
         Assert.Equal((5001UL, 1u), (_core.View.Find("n1")!.Incarnation, _core.View.Find("n1")!.Facts.ServerId));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void A_ring_does_not_grow_beyond_its_limit()
     {
         for (var i = 0; i < 300; i++)
@@ -145,7 +145,7 @@ public sealed class MembershipCoreTests
         Assert.Equal(128, _core.View.Members.Length);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Every_packet_stays_within_its_size_limit()
     {
         for (var i = 0; i < 100; i++)

@@ -95,7 +95,7 @@ public sealed class MessageCodecTests
                     && back.Rumours.SequenceEqual(message.Rumours);
             }));
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void A_decoded_exchange_equals_the_encoded_one() =>
         Check.One(
             Config.QuickThrowOnFailure.WithMaxTest(200),
@@ -123,7 +123,7 @@ public sealed class MessageCodecTests
                     && !MessageCodec.TryDecode([.. bytes, 0], out _);
             }));
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void A_hundred_thousand_damaged_packets_are_decoded_or_refused_without_an_exception()
     {
         var prng = new Prng(2012);

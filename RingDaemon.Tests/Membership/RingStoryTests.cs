@@ -5,6 +5,7 @@ using Xunit;
 namespace Connect.RingDaemon.Tests.Membership;
 
 /// <summary>Tests the membership of whole rings in virtual time, over many seeds.</summary>
+[Trait("Run", "slow")]
 public sealed class RingStoryTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

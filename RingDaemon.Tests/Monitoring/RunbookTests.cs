@@ -10,6 +10,7 @@ using Mono.Cecil.Cil;
 namespace Connect.RingDaemon.Tests.Monitoring;
 
 /// <summary>The runbook explains everything that <c>status</c> and the alert rules can name.</summary>
+[Trait("Run", "slow")]
 public sealed partial class RunbookTests
 {
     private static readonly string Folder = Path.Combine(Programs.Repository, "docs", "runbook");

@@ -3,6 +3,7 @@ using Connect.RingDaemon.Daemon;
 namespace Connect.RingDaemon.Tests.NameServers;
 
 /// <summary>A real parent zone, and a ring of n1.</summary>
+[Trait("Run", "slow")]
 public sealed class DelegationTests
 {
     private const string Right = "board NS ns-n1.board\nns-n1.board A 127.0.0.11\n";

@@ -10,6 +10,7 @@ using Connect.RingDaemon.Tests.Local;
 namespace Connect.RingDaemon.Tests.NameServers;
 
 /// <summary>A real gdnsd with Connect's files. No daemon runs, so all of this holds without one.</summary>
+[Trait("Run", "slow")]
 public sealed class GdnsdTests : IAsyncDisposable
 {
     private const string One = "127.0.0.11",

@@ -6,6 +6,7 @@ using StackExchange.Redis;
 namespace Connect.RingDaemon.Tests.Pools;
 
 /// <summary>The pool of cache nodes, with real Redis servers.</summary>
+[Trait("Run", "slow")]
 public sealed class CachePoolTests
 {
     private static readonly string[] Keys = [.. Enumerable.Range(0, 100).Select(i => $"key{i}")];

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Connect.RingDaemon.Tests.Pools;
 
 /// <summary>EC2 shows a change with a delay, and moto cannot do that. The other tests of EC2 are in <c>Aws/</c>.</summary>
+[Trait("Run", "slow")]
 public sealed class Ec2InstancesTests
 {
     private const string Instance =

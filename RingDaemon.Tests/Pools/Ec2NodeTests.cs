@@ -4,6 +4,7 @@ using Connect.Node.Ring;
 namespace Connect.RingDaemon.Tests.Pools;
 
 /// <summary>How EC2 instances create a ring and invite each other.</summary>
+[Trait("Run", "slow")]
 public sealed class Ec2NodeTests : IDisposable
 {
     private const string First = "127.0.23.1",

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class AccountPasswordsTests(TestServers servers)
 {
     private const string New = "Aa1_new_password";

@@ -8,6 +8,7 @@ namespace Connect.RingDaemon.Tests.Replication;
 
 /// <summary>Logs in as each account and tries statements that it must not and must be able to run. The tables below are the specification:
 /// a change of rights in <see cref="Connect.RingDaemon.Replication.ServerSetup"/> also changes a line here.</summary>
+[Trait("Run", "slow")]
 public sealed class AccountRightsTests(TestServers servers)
 {
     private const string Board = "Board",

@@ -118,7 +118,7 @@ public sealed class AcknowledgementsTests : IAsyncDisposable
     }
 
     /// <summary>After a reset of the writer's log, its next write has a number that all others have executed before.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_copy_counts_only_if_the_row_exists_there()
     {
         Alive("b", "c");

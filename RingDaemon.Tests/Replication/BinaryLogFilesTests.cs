@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class BinaryLogFilesTests(TestServers servers)
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);

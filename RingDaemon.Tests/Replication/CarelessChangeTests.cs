@@ -11,6 +11,7 @@ using Dapper;
 namespace Connect.RingDaemon.Tests.Replication;
 
 /// <summary>Changes by hand after which a server still answers, and all nodes can be equal.</summary>
+[Trait("Run", "slow")]
 public sealed class CarelessChangeTests(TestServers servers)
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);

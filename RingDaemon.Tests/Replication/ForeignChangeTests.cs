@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class ForeignChangeTests(TestServers servers)
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);

@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class LoginCheckTests(TestServers servers)
 {
     /// <summary>A check pauses for a minute after a repair that did not help.</summary>

@@ -8,6 +8,7 @@ using Dapper;
 namespace Connect.RingDaemon.Tests.Replication;
 
 /// <summary>Statements that crash or hang MariaDB if they run at the same time.</summary>
+[Trait("Run", "slow")]
 public sealed class MariaDbCrashTests(TestServers servers)
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);

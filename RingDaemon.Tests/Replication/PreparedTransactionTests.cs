@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class PreparedTransactionTests(TestServers servers)
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);

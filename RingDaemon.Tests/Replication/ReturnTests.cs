@@ -6,6 +6,7 @@ using static Connect.RingDaemon.Tests.Replication.RingStories;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class MariaDbReturnTests(TestServers servers) : ReturnTests(servers, Engine.MariaDB)
 {
     [Fact]

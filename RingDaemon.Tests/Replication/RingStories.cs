@@ -5,6 +5,7 @@ using Dapper;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class MariaDbRingTests(TestServers servers) : RingStories(servers, Engine.MariaDB);
 
 [Trait("Run", "all")]

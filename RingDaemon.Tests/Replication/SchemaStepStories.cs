@@ -3,6 +3,7 @@ using Connect.Node.Settings;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class SchemaStepStories(TestServers servers)
 {
     [Theory]

@@ -5,6 +5,7 @@ using Connect.RingDaemon.Replication;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class MariaDbSeedingTests(TestServers servers, ITestOutputHelper output) : SeedingStories(servers, output, Engine.MariaDB)
 {
     [Fact]

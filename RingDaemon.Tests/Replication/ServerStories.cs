@@ -8,6 +8,7 @@ using Level = Connect.Node.Settings.Acknowledgement;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
+[Trait("Run", "slow")]
 public sealed class MariaDbServerTests(TestServers servers) : ServerStories(servers, Engine.MariaDB)
 {
     private readonly TestServers _servers = servers;

@@ -36,7 +36,7 @@ public class QuorumTests
     public void A_node_that_knows_no_members_has_quorum() => Assert.True(Quorum.Of(new View(0, [])).Holds);
 
     /// <summary>Exactly one part has quorum if one is a majority, or is the half with the first name. Otherwise none has.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void At_most_one_part_of_a_split_ring_has_quorum()
     {
         var splits = from n in Gen.Choose(1, 12) from parts in Gen.Choose(0, 3).ArrayOf(n) select parts;
@@ -51,7 +51,7 @@ public class QuorumTests
     }
 
     /// <summary>Only one side learns that a member has left. The other side still counts it.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Members_that_leave_during_a_partition_never_give_a_second_side_quorum()
     {
         var splits =

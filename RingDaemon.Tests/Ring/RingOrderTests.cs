@@ -117,7 +117,7 @@ public class RingOrderTests
             .Check(Config.QuickThrowOnFailure.WithMaxTest(500));
 
     /// <summary>Three is the minimum, because two different circles differ in at least three links.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void One_broken_link_changes_three_sources_in_a_ring_of_any_size() =>
         Prop.ForAll((from n in Gen.Choose(4, 128) from at in Gen.Choose(0, n - 1) select (n, at)).ToArbitrary(), ring =>
             {
@@ -129,7 +129,7 @@ public class RingOrderTests
             })
             .QuickCheckThrowOnFailure();
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void The_order_of_a_large_ring_avoids_several_broken_links() =>
         Prop.ForAll(
                 (from n in Gen.Choose(9, 128) from pairs in Gen.Choose(0, (n * n) - 1).ListOf(6) select (n, pairs)).ToArbitrary(),

@@ -55,7 +55,7 @@ public class RingPlannerTests
         Assert.Equal(["n1", "n3", "n2", "n4"], RingPlanner.Plan(zoned, "n1", null, NoObjections).Order);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void The_usable_members_of_a_view_form_exactly_one_ring()
     {
         var marks = Gen.Elements("", "?", "!", "-", "=", "~");

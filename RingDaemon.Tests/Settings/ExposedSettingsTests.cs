@@ -9,7 +9,7 @@ namespace Connect.RingDaemon.Tests.Settings;
 /// <summary>What a lock-out does about the settings of the ring.</summary>
 public sealed class ExposedSettingsTests
 {
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task The_key_for_reply_addresses_and_the_operators_code_end_and_the_mailbox_stays()
     {
         await using var daemon = new DaemonAlone();

@@ -7,7 +7,7 @@ namespace Connect.RingDaemon.Tests.Simulation;
 
 /// <summary>Simulates whole rings with random faults. Each run needs a thread of its own, because a test's synchronisation context would
 /// move the simulation's asynchronous code. The runs use every core and the thread pool, so other tests wait.</summary>
-[Collection("quiet")]
+[Collection("quiet"), Trait("Run", "slow")]
 public class RingSimulationTests
 {
     /// <summary>The number of random stories of each kind. <c>scripts/test --all</c> sets it to 300.</summary>

@@ -43,7 +43,7 @@ public class StoryTests
         Assert.Contains(complaint, Assert.Throws<FormatException>(() => StoryText.Read(text)).Message, StringComparison.Ordinal);
 
     /// <summary>The text of a story does not need the seed that created it.</summary>
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_story_gives_the_same_run_from_its_text_as_from_its_seed()
     {
         var (drawn, read) = await Task.Run(

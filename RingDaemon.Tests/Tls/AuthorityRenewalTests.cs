@@ -50,7 +50,7 @@ public sealed class AuthorityRenewalTests : IDisposable
         _second.Dispose();
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Programs_that_never_restart_outlive_their_certificate_and_their_authority()
     {
         var (served, trust) = (new ServedCertificate(_tls, _time), ClusterTls.Trust(_there.CertificateFile, _time));
@@ -72,7 +72,7 @@ public sealed class AuthorityRenewalTests : IDisposable
         Assert.True(await ConnectsAsync(served, trust));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_daemon_keeps_its_certificate_while_the_new_files_do_not_match()
     {
         var served = new ServedCertificate(_tls, _time);

@@ -25,6 +25,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Connect.RingDaemon.Tests.Tls;
 
 /// <summary>Daemons that use HTTPS with certificates of the cluster's authority.</summary>
+[Trait("Run", "slow")]
 public sealed class DaemonTlsTests(TestServers servers) : IDisposable
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);

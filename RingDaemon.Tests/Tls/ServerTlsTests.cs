@@ -7,6 +7,7 @@ using Dapper;
 namespace Connect.RingDaemon.Tests.Tls;
 
 /// <summary>Real servers of both engines with certificates: encryption and verification.</summary>
+[Trait("Run", "slow")]
 public sealed class ServerTlsTests(TestServers servers) : IDisposable
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);

@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Connect.RingDaemon.Tests.Upgrades;
 
 /// <summary>One web server plays the daemons and the boards of a ring whose load balancer Connect does not manage.</summary>
+[Trait("Run", "slow")]
 public sealed class NodeDrainTests : IAsyncLifetime
 {
     private const int NoAnswer = 0;

@@ -67,7 +67,7 @@ public sealed class ReleaseChoiceTests : IDisposable
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_release_is_fetched_from_the_newest_git_tag_with_signed_files()
     {
         Publish("0.1.6");

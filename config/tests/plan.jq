@@ -1,8 +1,8 @@
 # Chooses the tests of a run and divides them into groups, each for one process. The result is the queue of scripts/test.
 #
 # Input: all tests, as xUnit lists them. $only: a part, a pattern or "".
-# $run: normal, slow (what normal leaves out), full (both), fast, all, promises, overdue or pattern.
-# $page: the text of docs/start/guarantees.md. $costs, $history: costs.json and history.json, each in a list.
+# $run: quick, slow (the rest of --full), all, promises, overdue or pattern.
+# $page: the text of docs/start/guarantees.md. $history: history.json in a list.
 # Further arguments: the names of the parts.
 
 include "tests";
@@ -12,7 +12,6 @@ include "tests";
 def seconds_of_group: if $run == "overdue" then 120 else 500 end;
 def seconds_to_start: 20;
 
-def cost: if is_long then null else $costs[0][name] end;
 def past: $history[0][entry] // {};
 def checked_part: find_part | if IN($ARGS.positional[]) then . else error("There is no part named \(.).") end;
 
@@ -21,26 +20,21 @@ def threads: if $run != "pattern" and (.part | IN("daemon", "aws")) then 4 else 
 # These tests expect that no health check fails, or they overload the machine themselves.
 def runs_alone: .part | IN("idle", "upgrades", "machines", "containers", "versions");
 
-# Only slow tests have a record. A story costs little beside the ring, which the promises need anyway.
-def can_wait($promised): cost != null and ($promised[.Method] or has_trait("Always") or is_story | not);
-
 def is_chosen($promised):
   if $run == "all" then $only == "" or .part == $only
   elif $run == "pattern" then name | ascii_downcase | contains($only | ascii_downcase)
   elif $run == "promises" then $promised[.Method]
   elif $run == "overdue" then is_long
-  elif is_long or (is_story or (.part | IN("board", "daemon")) | not) then false
-  elif $run == "fast" then is_story | not
-  else $run == "full" or can_wait($promised) == ($run == "slow")
+  elif $run == "quick" then is_quick
+  else (is_quick or is_long) | not
   end;
 
 # Only tests of one kind share a process.
 def kind:
-  if $run == "pattern" then program
+  if $run | IN("pattern", "quick") then program
   elif .part == "histories" then "histories, \(.Class | split(".")[-1])"
-  elif $run == "slow" then "slow, \(.part)"
   elif runs_alone or (is_story | not) then .part
-  elif $run == "normal" then (if .part == "networks" or (.Class | contains(".MySql")) then "further rings" else "one ring" end)
+  elif $run == "slow" then (if .part == "networks" or (.Class | contains(".MySql")) then "further rings" else "one ring" end)
   else (if $run | IN("all", "overdue") then .part else "rings" end) + (if .Class | contains(".MySql") then ", MySQL" else ", MariaDB" end)
   end;
 
@@ -49,14 +43,15 @@ def guessed_seconds:
   elif .part | IN("upgrades", "machines", "containers", "versions") then (if .Class | endswith("Tests") then 5 else 300 end)
   elif runs_alone or is_story then 40
   elif is_long then 6
-  else 0.07
+  elif is_quick then 0.01
+  else 1
   end;
 
 # $sizes: the number of long tests of each entry.
 def seconds($sizes):
   if .part == "histories" and $run != "overdue" then 1200
   elif is_long and past.seconds then past.seconds / $sizes[entry]
-  else cost // guessed_seconds
+  else guessed_seconds
   end;
 
 # Gives the tests of each entry a rank: failed, never passed, and then by the time of the last pass. A class with a new guarantee has never
@@ -87,9 +82,10 @@ def cut:
 
 # Histories go by name, or the other tests of their classes would be reported as not run.
 def filter:
-  if $run == "pattern" then ["-method", "*\($only)*"]
+  if $run == "quick" then []
+  elif $run == "pattern" then ["-method", "*\($only)*"]
   elif $run == "promises" or .[0].part == "histories" then map(name) | unique | map("-method", .)
-  else (if $run | IN("all", "fast") then map(.Class) | unique | map("-class", .) else map(name) | unique | map("-method", .) end)
+  else (if $run == "all" then map(.Class) | unique | map("-class", .) else map(name) | unique | map("-method", .) end)
     + [(if .[0] | has_trait("Needs") then "-trait" else "-trait-" end), "Needs=idle machine"]
     + (if $run != "overdue" then (if $run == "all" then [] else ["-trait-", "Run=all"] end)
       elif .[0] | has_trait("Needs") then []
@@ -99,7 +95,8 @@ def filter:
 
 # Some stories have rings of their own. A group runs one story at a time, or the machine would have five rings.
 def options:
-  if $run != "pattern" and .part == "histories" then ["-explicit", "only"]
+  if $run == "quick" then []
+  elif $run != "pattern" and .part == "histories" then ["-explicit", "only"]
   elif threads > 1 then ["-maxThreads", "\(threads)"]
   else ["-parallel", "none"]
   end;
@@ -113,7 +110,7 @@ promised_by($page) as $promised
 | (if $run == "overdue" then rank($promised) else . end)
 | group_by([.rank, kind])
 | map(
-    (if $run == "pattern" or ($run == "normal" and (.[0] | is_story)) then [.] else cut end)
+    (if ($run | IN("pattern", "quick")) or ($run == "slow" and (.[0] | is_story)) then [.] else cut end)
     | length as $count
     | to_entries[]
     | (if $count > 1 then " \(.key + 1) of \($count)" else "" end) as $number
@@ -129,7 +126,7 @@ promised_by($page) as $promised
         ),
         program: (.[0] | program),
         part: .[0].part,
-        stories: ($run != "pattern" and (.[0] | is_story)),
+        stories: (($run | IN("pattern", "quick") | not) and (.[0] | is_story)),
         width: (.[0] | width),
         rank: .[0].rank,
         seconds: (map(.seconds) | add + seconds_to_start | ceil),

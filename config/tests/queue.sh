@@ -17,15 +17,7 @@ all_tests() {
 
 plan() {
   all_tests | jq -L config/tests --arg run "$run" --arg only "$only" --rawfile page docs/start/guarantees.md \
-    --slurpfile costs config/tests/costs.json --slurpfile history "$history" --from-file config/tests/plan.jq --args "${parts[@]}"
-}
-
-record_costs() {
-  local tests costs
-  tests=$(all_tests)
-  costs=$(jq -L config/tests --null-input --sort-keys --slurpfile costs config/tests/costs.json --slurpfile tests <(printf %s "$tests") \
-    --from-file config/tests/record.jq "$logs"/*.json)
-  printf '%s\n' "$costs" >config/tests/costs.json
+    --slurpfile history "$history" --from-file config/tests/plan.jq --args "${parts[@]}"
 }
 
 # run_queue PLAN   Starts each group as soon as there is room for it, and notes it in $groups, $sizes and, with whole rings, $stories.

@@ -7,7 +7,10 @@ def is_story: folder == "Cluster";
 def name: "\(.Class).\(.Method)";
 
 # No run of CI has these tests.
-def is_long: has_trait("Run") or has_trait("Needs") or .Traits.Part == ["histories"];
+def is_long: .Traits.Run // [] | any(. == "all");
+
+# As in QuickTests.cs.
+def is_quick: has_trait("Run") | not;
 
 # The long cases of a method, or its other ones. Lists and reports have no id in common.
 def key: name + (if is_long then ":long" else "" end);

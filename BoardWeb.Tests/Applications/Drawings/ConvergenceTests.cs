@@ -6,6 +6,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Applications.Drawings;
 
 /// <summary>Random edits of three nodes and a few people, within a short time and a small area, so that they conflict.</summary>
+[Trait("Run", "slow")]
 public sealed class ConvergenceTests
 {
     private const int Seeds = 200,

@@ -11,6 +11,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Applications.Drawings;
 
 /// <summary>These boards have no real daemons, so the rows keep their content.</summary>
+[Trait("Run", "slow")]
 public sealed class DrawingErasureTests(MariaDbStage ring)
 {
     private static readonly object Why = new { reason = "a law" };

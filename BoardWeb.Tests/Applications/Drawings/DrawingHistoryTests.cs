@@ -11,6 +11,7 @@ using static Connect.BoardWeb.Tests.Applications.Drawings.TestDrawing;
 namespace Connect.BoardWeb.Tests.Applications.Drawings;
 
 /// <summary>Who gets the earlier states of a drawing.</summary>
+[Trait("Run", "slow")]
 public sealed class DrawingHistoryTests(MariaDbStage ring)
 {
     [Fact]

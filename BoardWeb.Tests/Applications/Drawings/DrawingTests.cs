@@ -17,6 +17,7 @@ using static Connect.BoardWeb.Tests.Applications.Drawings.TestDrawing;
 namespace Connect.BoardWeb.Tests.Applications.Drawings;
 
 /// <summary>Whiteboards and canvases through the API and their streams.</summary>
+[Trait("Run", "slow")]
 public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(90);

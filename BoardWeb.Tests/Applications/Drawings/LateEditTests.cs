@@ -9,6 +9,7 @@ using static Connect.BoardWeb.Tests.Applications.Drawings.TestDrawing;
 namespace Connect.BoardWeb.Tests.Applications.Drawings;
 
 /// <summary>Edits that do not arrive in the order of their ids.</summary>
+[Trait("Run", "slow")]
 public sealed class LateEditTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory]

@@ -7,6 +7,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
 namespace Connect.BoardWeb.Tests.Applications.Drawings;
 
+[Trait("Run", "slow")]
 public sealed class PictureCopyTests(MariaDbStage ring)
 {
     [Fact]

@@ -23,7 +23,7 @@ public sealed class ReleaseRecording(MariaDbStage stage, MySqlStage mysql)
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), Trait("Run", "slow")]
     public async Task The_recorded_board_has_rows_in_every_table()
     {
         await using var bucket = await MemoryBucket.StartAsync();

@@ -16,6 +16,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Data.Tables;
 
 /// <summary>Takes a row of every table that the board has registered through everything that works from declarations.</summary>
+[Trait("Run", "slow")]
 public sealed class EveryTableTests : IDisposable
 {
     private const string Secret = "secret";

@@ -8,6 +8,7 @@ namespace Connect.BoardWeb.Tests.Histories.Acting;
 
 /// <summary>What somebody can bring about depends only on their rights, not on the path that they take
 /// (docs/internals/histories.md).</summary>
+[Trait("Run", "slow")]
 public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTests.Stages stages) : IClassFixture<ActingTests.Stages>
 {
     /// <summary>The steps of a history. In longer ones, few places stay private.</summary>
@@ -30,7 +31,7 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
     }
 
     /// <summary><c>scripts/test --all histories</c> runs it.</summary>
-    [Fact(Explicit = true), Trait("Part", "histories")]
+    [Fact(Explicit = true), Trait("Run", "all"), Trait("Part", "histories")]
     public async Task No_history_of_acting_in_the_given_time_has_a_finding()
     {
         var (search, judges) = (new SeedSearch(), new List<Judge>());

@@ -5,6 +5,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
 
 /// <summary>Ideas and shared posts on two boards.</summary>
+[Trait("Run", "slow")]
 public sealed class IdeaSidesTests(MariaDbStage mariaDb, MySqlStage mysql, SharedSides shared) : IClassFixture<SharedSides>
 {
     [Theory]

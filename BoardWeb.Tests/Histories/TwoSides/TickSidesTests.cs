@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
 
 /// <summary>Ticks that have not seen an edit of words.</summary>
+[Trait("Run", "slow")]
 public sealed class TickSidesTests(MariaDbStage mariaDb, MySqlStage mysql, SharedSides shared) : IClassFixture<SharedSides>
 {
     private const string Jobs = "- [ ] soup\n- [ ] tea\n- [ ] jam";

@@ -18,6 +18,7 @@ public sealed class TimedSides : IAsyncDisposable
 }
 
 /// <summary>Timers and reminders count once, although both sides of a partition act. The jobs can also run by themselves.</summary>
+[Trait("Run", "slow")]
 public sealed class TimedSidesTests(MariaDbStage stage, TimedSides timed) : IClassFixture<TimedSides>
 {
     private const string Timers = "timers",

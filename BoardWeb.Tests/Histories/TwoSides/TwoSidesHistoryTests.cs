@@ -4,6 +4,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
 
 /// <summary>After a partition, no undeleted post is unreachable and no restriction is lost (docs/internals/histories.md).</summary>
+[Trait("Run", "slow")]
 public sealed class TwoSidesHistoryTests(MariaDbStage mariaDb, MySqlStage mysql, SharedSides shared) : IClassFixture<SharedSides>
 {
     /// <summary>So many histories share two boards, whose rows are all compared at each exchange.</summary>
@@ -18,7 +19,7 @@ public sealed class TwoSidesHistoryTests(MariaDbStage mariaDb, MySqlStage mysql,
         await new SidesHistory(await shared.OnAsync(StageOf(seed)), seed).RunAsync();
 
     /// <summary><c>scripts/test --all histories</c> runs it.</summary>
-    [Fact(Explicit = true), Trait("Part", "histories")]
+    [Fact(Explicit = true), Trait("Run", "all"), Trait("Part", "histories")]
     public async Task No_history_of_two_sides_in_the_given_time_loses_a_post_or_a_restriction()
     {
         var (search, boards) = (new SeedSearch(), new SharedSides());

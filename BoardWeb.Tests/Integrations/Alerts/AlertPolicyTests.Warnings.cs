@@ -69,7 +69,7 @@ public sealed partial class AlertPolicyTests
         Assert.Equal(expected, _sent.Where(subject => subject.Contains("disk", StringComparison.Ordinal)));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void A_warning_that_returns_every_night_is_no_news_until_it_was_absent_for_two_days()
     {
         foreach (var hours in (int[])[23, 49, 0])

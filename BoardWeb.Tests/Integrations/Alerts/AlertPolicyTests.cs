@@ -221,7 +221,7 @@ public sealed partial class AlertPolicyTests
         Assert.Equal(["Problem:", "Resolved:", "Problem:"], _sent.Select(subject => subject.Split(' ')[2]));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Two_senders_that_see_each_other_as_down_do_not_keep_contradicting_each_other()
     {
         var (ofFirst, ofSecond) = (Report(Down("n2", "daemon")), Report(Down("n1", "daemon")));

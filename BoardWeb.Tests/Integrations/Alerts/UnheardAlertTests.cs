@@ -15,6 +15,7 @@ using static Connect.BoardWeb.Tests.Integrations.Alerts.AlertPolicyTests;
 namespace Connect.BoardWeb.Tests.Integrations.Alerts;
 
 /// <summary>What a board tells its daemon while its emails or alerts reach nobody.</summary>
+[Trait("Run", "slow")]
 public sealed class UnheardAlertTests
 {
     private const string Receivers = "alert receivers",

@@ -14,6 +14,7 @@ using static Connect.BoardWeb.Tests.Integrations.Alerts.AlertPolicyTests;
 namespace Connect.BoardWeb.Tests.Integrations.Alerts;
 
 /// <summary>Warnings, reminders and calls to a watcher, with two boards, a real mail server and a real receiver.</summary>
+[Trait("Run", "slow")]
 public sealed class UnwatchedRingTests
 {
     private const string Owner = "owner@board.example";

@@ -33,6 +33,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations.Archive;
 
 /// <summary>Export and import of boards with the commands of the CLI, on real servers.</summary>
+[Trait("Run", "slow")]
 public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisposable
 {
     /// <summary>The number of mails for the measurement of an import. If null, the measurement is skipped.</summary>

@@ -10,6 +10,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations.Archive;
 
 /// <summary>What the import says about a file of objects, and what it refuses.</summary>
+[Trait("Run", "slow")]
 public sealed class ExportFileTests
 {
     private static readonly Guid Ann = Id("ann"),

@@ -66,7 +66,7 @@ public sealed class MailTests : IDisposable
         Assert.All(Of("post", first), p => Assert.Equal(7, p.GetProperty("id").GetGuid().Version));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Circular_and_very_long_references_need_little_processor_time()
     {
         var began = ProcessorTime.Now();
@@ -122,7 +122,7 @@ public sealed class MailTests : IDisposable
         Assert.Equal("Привет", Of("topic", items).Single().GetProperty("title").GetString());
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void The_plain_text_alternative_is_used_and_unsupported_attachments_are_listed()
     {
         var (items, report) = Read(
@@ -173,7 +173,7 @@ public sealed class MailTests : IDisposable
         Assert.Empty(Of("file", items));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Attachments_become_files_of_the_post_and_pictures_lose_their_metadata()
     {
         var picture = FileTests.Png(1500, 900, ("tEXt", [.. "Comment\0Spy cam 3000"u8]));
@@ -404,7 +404,7 @@ public sealed class MailTests : IDisposable
         Assert.All(Of("topic", items), t => Assert.Null(PostRules.Title(t.GetProperty("title").GetString())));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Damaged_mailboxes_are_read_to_the_end()
     {
         MboxMaker.Write(_file, 60, 3);

@@ -13,6 +13,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Integrations.Archive;
 
+[Trait("Run", "slow")]
 public sealed class PersonalDataTests(MariaDbStage stage)
 {
     [Fact]

@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations.Callbacks;
 
 /// <summary>Emails and pushes while boards, the network or the mail server fail.</summary>
+[Trait("Run", "slow")]
 public sealed class CallbackFailureTests
 {
     [Theory]

@@ -14,6 +14,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations.Callbacks;
 
 /// <summary>Emails and pushes for unseen messages, mentions and replies, on a healthy ring.</summary>
+[Trait("Run", "slow")]
 public sealed partial class CallbackTests(CallbackStage stage) : IClassFixture<CallbackStage>
 {
     private BoardNode A => stage.Ring.A;

@@ -58,7 +58,7 @@ public sealed class DemoContentTests
                     Assert.True(topic.RepliedTo(i) is not null, $"'{topic.Title}', post {i + 1}: nobody has written this.");
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Every_picture_is_used_and_fits_into_a_post()
     {
         var used = Posts.SelectMany(p => DemoContent.Picture().Matches(p.Post.Body)).Select(m => m.Value);

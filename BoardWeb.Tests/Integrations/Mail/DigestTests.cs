@@ -31,7 +31,7 @@ public sealed partial class DigestTests(MariaDbStage withoutMail)
 
     private static readonly string[] Narrow = ["read", "write"];
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task One_node_sends_one_digest_of_unread_posts_to_a_confirmed_address(string engine)
     {
@@ -154,7 +154,7 @@ public sealed partial class DigestTests(MariaDbStage withoutMail)
         static FormUrlEncodedContent OneClick() => new([KeyValuePair.Create("List-Unsubscribe", "One-Click")]);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_digest_is_retried_when_the_mail_server_is_down_and_the_log_has_no_secrets()
     {
         var sink = SmtpSink.Start();
@@ -311,7 +311,7 @@ public sealed partial class DigestTests(MariaDbStage withoutMail)
     [InlineData("first.last+tag@mail.reader.example")]
     public void Valid_mail_addresses_are_accepted(string address) => Assert.Null(MailRules.Fault(address));
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task Address_changes_are_limited_and_a_link_confirms_only_its_own_address()
     {
         await using var sink = SmtpSink.Start();
@@ -393,7 +393,7 @@ public sealed partial class DigestTests(MariaDbStage withoutMail)
         );
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task No_mail_is_sent_without_TLS_or_to_a_server_with_an_untrusted_certificate()
     {
         using var key = RSA.Create(2048);

@@ -21,7 +21,7 @@ public sealed class MailedPostTests
     public void The_text_has_no_Markdown_and_full_addresses(string markdown, string text) =>
         Assert.Equal(text, MailedPost.Of(markdown, Home, Post).Text);
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Pictures_and_files_become_links_with_the_host()
     {
         var picture = $"/t/{Guid.NewGuid()}/drawing/picture";

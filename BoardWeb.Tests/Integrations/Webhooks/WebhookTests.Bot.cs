@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Tests.Integrations.Webhooks;
 // The code and the commands of docs/reference/bots.md, as they stand there.
 public sealed partial class WebhookTests
 {
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task The_bot_of_the_guide_answers_a_topic_once_and_refuses_a_wrong_signature()
     {
         await using var proxy = await WebhookReceiver.StartAsync();

@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Tests.Integrations.Webhooks;
 // Receivers that are busy, or refuse a message.
 public sealed partial class WebhookTests
 {
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("slack", 429, "1")]
     [InlineData("mattermost", 429, null)]
     [InlineData("json", 503, "1")]
@@ -40,7 +40,7 @@ public sealed partial class WebhookTests
         Assert.True(format != "slack" || gaps[3] >= 1, string.Join(", ", gaps));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task The_next_sender_keeps_the_order_for_a_busy_chat()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -63,7 +63,7 @@ public sealed partial class WebhookTests
         Assert.Equal("112", string.Concat(receiver.Deliveries.Select(NumberIn)));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_new_URL_ends_the_pause_that_the_old_receiver_has_asked_for()
     {
         await using var busy = await WebhookReceiver.StartAsync();
@@ -83,7 +83,7 @@ public sealed partial class WebhookTests
         Assert.Equal("1", NumberIn(Assert.Single(other.Deliveries)));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("slack", @"\AThe receiver answered with HTTP status 404: no_service x+…\z")]
     [InlineData("json", @"\AThe receiver answered with HTTP status 404\.\z")]
     public async Task A_failed_delivery_shows_the_reason_of_a_chat(string format, string note)

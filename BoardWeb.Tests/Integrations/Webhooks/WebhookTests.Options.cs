@@ -17,7 +17,7 @@ public sealed partial class WebhookTests
     private static readonly string[] NewTopics = ["topic.created"],
         General = ["general"];
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_limited_webhook_gets_only_its_channels_with_their_subchannels_and_follows_a_renamed_tag()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -42,7 +42,7 @@ public sealed partial class WebhookTests
         Assert.Equal($"new{tag}", (await CallAsync(stage, $"GET hooks/{hook}")).GetProperty("tags")[0].GetString());
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_retry_is_not_sent_when_its_topic_has_left_the_channel()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -60,7 +60,7 @@ public sealed partial class WebhookTests
         Assert.Single(receiver.Deliveries);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task No_other_change_ends_a_limit_and_wrong_limits_are_refused_with_their_cause()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -119,7 +119,7 @@ public sealed partial class WebhookTests
             );
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("slack", "blocks", "")]
     [InlineData("discord", "embeds", "?wait=true")]
     [InlineData("mattermost", "attachments", "")]
@@ -174,7 +174,7 @@ public sealed partial class WebhookTests
         Assert.All(receiver.Deliveries, d => Assert.DoesNotContain("Quince", d.Body));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task An_added_event_brings_no_past_and_the_next_sender_repeats_it()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -199,7 +199,7 @@ public sealed partial class WebhookTests
         Assert.Equal(post, data.GetProperty("post").GetProperty("id").GetGuid());
     }
 
-    [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
+    [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines)), Trait("Run", "slow")]
     public async Task The_events_of_features_are_in_the_manual_and_arrive_only_for_public_topics(string engine)
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -244,7 +244,7 @@ public sealed partial class WebhookTests
         Assert.Equal(1, data["event.answered"].GetProperty("event").GetProperty("going").GetInt32());
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_cancelled_date_of_a_series_does_not_arrive_as_a_cancelled_event()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -265,7 +265,7 @@ public sealed partial class WebhookTests
         Assert.Equal($"{third} 1", $"{answered.GetProperty("date")} {answered.GetProperty("going")}");
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task An_edit_of_a_shared_post_names_its_editor_and_only_programs_get_it_days_later()
     {
         await using var receiver = await WebhookReceiver.StartAsync();

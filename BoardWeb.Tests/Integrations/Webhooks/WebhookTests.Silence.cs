@@ -16,7 +16,7 @@ namespace Connect.BoardWeb.Tests.Integrations.Webhooks;
 
 public sealed partial class WebhookTests
 {
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_silent_copy_sends_no_event_and_no_test_and_says_so_until_the_operator_resumes_it()
     {
         var cancel = TestContext.Current.CancellationToken;
@@ -54,7 +54,7 @@ public sealed partial class WebhookTests
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_replaced_board_sends_alerts_by_email_and_webhook_and_nothing_else()
     {
         const string Owner = "owner@board.example";

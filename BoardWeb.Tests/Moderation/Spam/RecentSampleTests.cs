@@ -14,6 +14,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation.Spam;
 
 /// <summary>Verdicts follow from the samples. So those in memory must be the ones that the rows give.</summary>
+[Trait("Run", "slow")]
 public sealed class RecentSampleTests : IAsyncLifetime
 {
     private const string Job = "samples of posts";

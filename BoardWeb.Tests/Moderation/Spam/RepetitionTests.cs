@@ -183,7 +183,7 @@ public sealed class RepetitionTests(ITestOutputHelper output)
         }
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData(". ")]
     [InlineData("\n- ")]
     public void At_most_five_of_200_variations_without_a_link_pass_within_one_topic(string separator) =>

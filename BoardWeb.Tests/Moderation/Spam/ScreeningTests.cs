@@ -17,7 +17,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation.Spam;
 
 /// <summary>Blocks, Akismet and StopForumSpam.</summary>
-[Collection<OnSpamBoard>]
+[Collection<OnSpamBoard>, Trait("Run", "slow")]
 public sealed class ScreeningTests(SpamBoard board) : IAsyncLifetime
 {
     private static readonly RequestDelegate[] Faults =

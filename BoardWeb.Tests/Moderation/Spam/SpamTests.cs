@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Moderation.Spam;
 
-[Collection<OnSpamBoard>]
+[Collection<OnSpamBoard>, Trait("Run", "slow")]
 public sealed class SpamTests(SpamBoard board)
 {
     private static readonly Advertisements Words = new(1);

@@ -16,6 +16,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Publishing.Erasing;
 
 /// <summary>Copies go with their original, and what is next to them stays.</summary>
+[Trait("Run", "slow")]
 public sealed class ErasedCopyTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]

@@ -18,6 +18,7 @@ namespace Connect.BoardWeb.Tests.Publishing.Erasing;
 
 /// <summary>Ann closes her account, and an administrator erases what Ben has written. A new text field of the API needs a word here, or a
 /// line in <c>unplanted.txt</c>. A new column with words needs one too.</summary>
+[Trait("Run", "slow")]
 public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisposable
 {
     private static readonly object Because = new { reason = "A court's order" };

@@ -9,7 +9,7 @@ using Connect.Node.Settings;
 namespace Connect.RingDaemon.Tests.Cluster;
 
 /// <summary>A board on one machine loses its disk. Only target and passphrase are left.</summary>
-[Trait("Part", "operations")]
+[Trait("Part", "operations"), Trait("Run", "slow")]
 public sealed class TotalLossStories
 {
     private static readonly string[] OneNode = ["--nodes", "1", "--engine", "mariadb"];

@@ -4,7 +4,7 @@ using Connect.Node.Ring;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>]
+[Collection<MariaDbRing>, Trait("Run", "slow")]
 public sealed class RestartTurnStories(MariaDbRing ring)
 {
     private const string Restarted = "the result of the restart";

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Connect.RingDaemon.Tests.LoadBalancing.Elb;
 
 /// <summary>The real client and the real updater against <see cref="ElbDouble"/>.</summary>
+[Trait("Run", "slow")]
 public sealed class ElasticLoadBalancerTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Replication.Tables;
 
+[Trait("Run", "slow")]
 public sealed class TableDefinitionTests(TestServers servers)
 {
     private const DifferenceEffect Both = DifferenceEffect.Replication | DifferenceEffect.Posts;

@@ -42,7 +42,7 @@ public sealed class DumpDialectTests : IDisposable
         Assert.Equal("-3", file.Dump.Value("SELECT id FROM users WHERE name = $1", ""));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void The_end_of_a_buffer_can_be_anywhere()
     {
         foreach (var sql in new[] { SmallDumps.MySql, SmallDumps.All["pg_dump"] })

@@ -53,7 +53,7 @@ public sealed class MarkupFuzzTests
         text => NodeBbMarkup.Convert(text, new SmallForum()),
     ];
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void Random_texts_become_posts_without_scripts()
     {
         var parser = new HtmlParser();

@@ -16,6 +16,7 @@ using static Connect.BoardWeb.Tests.Integrations.Archive.Moving.MemoryForum;
 namespace Connect.BoardWeb.Tests.Integrations.Archive.Moving;
 
 /// <summary>A forum stays closed until an administrator opens it.</summary>
+[Trait("Run", "slow")]
 public sealed class ClosedImportTests
 {
     private const string Form = "form.open-import";

@@ -20,6 +20,7 @@ using Standings = Connect.BoardWeb.Accounts.Standings;
 namespace Connect.BoardWeb.Tests.Integrations.Archive.Moving;
 
 /// <summary>A forum on a board. Each text that only some people could read contains SECRET.</summary>
+[Trait("Run", "slow")]
 public sealed class ForumMoveTests
 {
     private static readonly string[] Lists = ["/", "/c/general", "/groups", "/tags"];

@@ -22,7 +22,7 @@ public sealed class StrangerTests
     private const string Secret = "SECRET-members";
 
     /// <summary>The board has a channel of its own, so it stays open to guests. Only the sign-up protects the forum.</summary>
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData("discourse", SignUpPolicy.Invitation)]
     [InlineData("phpbb", SignUpPolicy.Approval)]
     [InlineData("flarum", SignUpPolicy.Invitation)]
@@ -82,7 +82,7 @@ public sealed class StrangerTests
         Assert.Equal(signUp, site.Read().SignUp.ToString());
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_private_forum_closes_a_new_board_and_so_does_its_export_whatever_the_other_board_has_chosen_since()
     {
         await using var board = await NewBoard.StartAsync();
@@ -115,7 +115,7 @@ public sealed class StrangerTests
         Assert.False(await StrangerReadsAsync(board));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "slow")]
     [InlineData(new[] { "1" }, SignUpPolicy.Approval)]
     [InlineData(new[] { "1", "" }, SignUpPolicy.Everybody)]
     public async Task An_export_of_a_board_for_members_only_switches_an_open_sign_up_to_approval(string[] history, SignUpPolicy signUp)
@@ -161,7 +161,7 @@ public sealed class StrangerTests
         static Guid IdOf(int day) => Guid.CreateVersion7(MemoryForum.Start.AddDays(day));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_new_channel_for_a_mailing_list_is_for_moderators_unless_it_is_opened()
     {
         await using var board = await NewBoard.StartAsync();

@@ -12,6 +12,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
 namespace Connect.BoardWeb.Tests.Integrations.Archive.People;
 
+[Trait("Run", "slow")]
 public sealed class ImportGuardTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     [Fact]

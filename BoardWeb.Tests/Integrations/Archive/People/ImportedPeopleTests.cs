@@ -11,6 +11,7 @@ using static Connect.BoardWeb.Tests.Integrations.Archive.People.OldPeople;
 
 namespace Connect.BoardWeb.Tests.Integrations.Archive.People;
 
+[Trait("Run", "slow")]
 public sealed class ImportedPeopleTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private readonly string _unique = PageTests.Unique();
