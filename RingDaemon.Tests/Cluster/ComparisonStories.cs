@@ -1,14 +1,13 @@
 using Connect.LoadTests.Failures.FarApart;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.OtherSystems.Comparison;
-using Connect.LoadTests.Performance.Burst;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
 using Dapper;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>The systems of scripts/compare and scripts/measure-burst on real servers. No times are checked.</summary>
+/// <summary>The systems of scripts/compare on real servers. No times are checked.</summary>
 [Collection("rings with wires"), Trait("Run", "all")]
 public sealed class ComparisonStories
 {
@@ -94,16 +93,5 @@ public sealed class ComparisonStories
         var before = await cluster.Ring.Nodes[0].CountAsync("post", Cancel);
         Assert.Equal(3 * FormReplies.Replies, (await FormReplies.RunAsync(cluster.Ring, Cancel)).Count);
         Assert.Equal(before + 1 + (3 * (FormReplies.Replies + 1)), await cluster.Ring.Nodes[0].CountAsync("post", Cancel));
-    }
-
-    [Fact]
-    public async Task A_burst_of_posts_is_acknowledged_and_each_post_gets_a_lag()
-    {
-        using var place = new RingPlace(Engine.MariaDB);
-        await using var cluster = new ConnectCluster(Engine.MariaDB, place.Port);
-        await cluster.StartAsync(Cancel);
-        var burst = await BurstRun.RunAsync(cluster, clients: 30, each: 10, Cancel);
-        Assert.Equal((300, 300, 0), (burst.Posts, burst.Lag.Count, burst.Lost));
-        Assert.NotNull(burst.EqualAfter);
     }
 }

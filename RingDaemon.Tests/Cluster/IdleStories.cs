@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Connect.LoadTests.Performance.Live;
+using Connect.LoadTests.Harness;
 using Connect.Node;
 using Connect.Node.Settings;
 using Dapper;

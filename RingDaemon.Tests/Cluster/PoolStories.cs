@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Connect.Cli;
 using Connect.Cli.Local;
+using Connect.LoadTests.Harness;
 using Connect.LoadTests.Load;
-using Connect.LoadTests.Operations.Pools;
 using Connect.LoadTests.Ring;
 using Connect.Node.Pools;
 using Connect.Node.Ring;

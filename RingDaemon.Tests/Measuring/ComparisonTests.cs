@@ -129,7 +129,7 @@ public sealed class ComparisonTests
         var report = Report(new SystemNumbers("connect", "Connect", [new("10.11", throughput, null, null, 100, 0)]));
         Assert.Equal(steadiness >= 0.7, report.Verdicts().All(v => v.Passed));
 
-        static LoadTurn Turn(int idle) =>
+        static LoadTrial Turn(int idle) =>
             new(
                 new([.. Times(0, 19).Concat(Times(19 + idle, 61)).Select(at => new ClientWrite(at, at, Guid.NewGuid()))], 0, 0),
                 0,

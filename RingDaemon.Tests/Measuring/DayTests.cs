@@ -53,7 +53,7 @@ public sealed class DayTests
     public void Without_a_release_one_of_the_rates_must_hold(int took, bool passes) =>
         Assert.Equal(passes, new DayNumbers(1, 1, [Turn(40, 500), Turn(20, took)], [], 0).Verdicts().All(verdict => verdict.Passed));
 
-    private static LoadTurn Turn(double rate, int took = 1, Outcome outcome = Outcome.Ok, double open = 1)
+    private static LoadTrial Turn(double rate, int took = 1, Outcome outcome = Outcome.Ok, double open = 1)
     {
         var end = Clock.After(0, TimeSpan.FromMilliseconds(took));
         var scenario = Scenario.Create("day", _ => Task.FromResult(Response.Ok()));

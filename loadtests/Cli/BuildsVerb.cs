@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Connect.LoadTests.Performance.Builds;
 using Connect.LoadTests.Performance.Pages;
-using Connect.Node.Settings;
 
 namespace Connect.LoadTests.Cli;
 
@@ -68,7 +67,7 @@ internal static class BuildsVerb
             if (run.Get(Prepare))
                 return null;
             if (run.Get(tenfold))
-                own = own with { Name = OldPageKind.Tenfold };
+                own = own with { Name = "ten times the posts" };
             var text = await File.ReadAllTextAsync(FileOf(run), cancel);
             board.Read(text, run.Get(people), own); // so that a mistake ends the run before the nodes start
             await using var builds = new BuildComparison([new(own, ownBoard), new(other, board)]);
@@ -102,7 +101,6 @@ internal static class BuildsVerb
     }
 
     /// <param name="oldest">Of the builds that will run on it.</param>
-    /// <param name="engine">Null for that of the options.</param>
-    public static Task<KeptBoard> BoardAsync(Run run, Build oldest, BoardSize size, CancellationToken cancel, Engine? engine = null) =>
-        KeptBoard.OpenAsync(run.Get(Data) ?? KeptBoard.UsualFolder, oldest, engine ?? run.Engine, size, run.Port, cancel);
+    public static Task<KeptBoard> BoardAsync(Run run, Build oldest, BoardSize size, CancellationToken cancel) =>
+        KeptBoard.OpenAsync(run.Get(Data) ?? KeptBoard.UsualFolder, oldest, run.Engine, size, run.Port, cancel);
 }

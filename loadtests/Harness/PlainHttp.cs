@@ -16,13 +16,10 @@ internal static class PlainHttp
     }
 
     /// <summary>A page as it is transferred.</summary>
-    /// <param name="cookie">Null for a guest.</param>
-    public static async Task<byte[]> CopyAsync(string url, string encodings, string? cookie, CancellationToken cancel)
+    public static async Task<byte[]> CopyAsync(string url, string encodings, CancellationToken cancel)
     {
         using var http = Connect(TimeSpan.FromSeconds(60));
         http.DefaultRequestHeaders.Add("Accept-Encoding", encodings);
-        if (cookie is not null)
-            http.DefaultRequestHeaders.Add("Cookie", cookie);
         return await http.GetByteArrayAsync(url, cancel);
     }
 

@@ -10,7 +10,7 @@ namespace Connect.LoadTests.Attacks.Crawlers;
 /// <param name="Served">Pages per second that guests got, without sign-in pages.</param>
 /// <param name="Answers">All other results of the crawlers' requests.</param>
 /// <param name="Lateness">Of the crawlers' generator, in ms.</param>
-public sealed record CrowdTurn(
+public sealed record CrowdTrial(
     double Times,
     double Asked,
     double Served,
@@ -41,7 +41,7 @@ public sealed record RingUnderCrowd(
 /// <summary>The crowds on the ring of this checkout, or of a release.</summary>
 /// <param name="Capacity">Requests per second that a few crawlers get without members.</param>
 /// <param name="Pages">The same without sign-in pages.</param>
-public sealed record CrowdSide(string Name, double Capacity, double Pages, IReadOnlyList<CrowdTurn> Turns)
+public sealed record CrowdSide(string Name, double Capacity, double Pages, IReadOnlyList<CrowdTrial> Turns)
 {
     /// <summary>A generator that is later than this has not sent the crowd that it should.</summary>
     private const int MaxLatenessMilliseconds = 250;
@@ -65,7 +65,7 @@ public sealed record CrowdSide(string Name, double Capacity, double Pages, IRead
 
     public string Body()
     {
-        var table = new MarkdownTable<CrowdTurn>(Turns, t => $"{t.Times} times");
+        var table = new MarkdownTable<CrowdTrial>(Turns, t => $"{t.Times} times");
         table.Row("crawlers ask, per second", t => $"{t.Asked:n0}");
         table.Row("their generator is late, ms", t => Pair(t.Lateness));
         table.Row("pages that they get, per second", t => $"{t.Served:n0}");

@@ -19,7 +19,7 @@ internal sealed class CrowdRun(RingUnderTest ring, CrowdPlan plan)
     private const int MaxOpen = 15_000;
 
     private static readonly TimeSpan CapacityTakes = TimeSpan.FromSeconds(5),
-        Look = TimeSpan.FromSeconds(3);
+        SampleInterval = TimeSpan.FromSeconds(3);
 
     private string BalancerFolder => Path.Combine(ring.Folder, "haproxy");
 
@@ -36,7 +36,7 @@ internal sealed class CrowdRun(RingUnderTest ring, CrowdPlan plan)
         var alone = await CrawlAsync(LoadSimulation.KeepConstant(PatientCrawlers, CapacityTakes));
         var own = alone.Outcomes[Outcome.Ok] / alone.Seconds;
         Console.WriteLine($"The capacity of {name} is {own:n0} requests per second");
-        List<CrowdTurn> turns = [];
+        List<CrowdTrial> turns = [];
         foreach (var times in plan.Times)
         {
             var crawlers = CrawlAsync(LoadSimulation.InjectRandom(times * (capacity ?? own), plan.Duration, seed: 1));
@@ -66,10 +66,10 @@ internal sealed class CrowdRun(RingUnderTest ring, CrowdPlan plan)
         var (peaks, said, notAlive) = (new Dictionary<string, long>(), new Dictionary<string, string>(), 0);
         while (!load.IsCompleted)
         {
-            await Task.WhenAny(load, Task.Delay(Look, CancellationToken.None));
+            await Task.WhenAny(load, Task.Delay(SampleInterval, CancellationToken.None));
             foreach (var (part, kilobytes) in Sums(pid => ProcessUsage.KilobytesOf(pid, "smaps_rollup", "Pss")))
                 peaks[part] = Math.Max(peaks.GetValueOrDefault(part), kilobytes / 1024);
-            var status = await daemons.GetAsync<RingReport>(ring.Nodes[0], "/v1/status", 3 * Look, cancel);
+            var status = await daemons.GetAsync<RingReport>(ring.Nodes[0], "/v1/status", 3 * SampleInterval, cancel);
             if (status?.Nodes.All(node => node.State == NodeState.Alive) != true)
                 notAlive++;
             foreach (var finding in status?.Problems.Concat(status.Warnings) ?? [])

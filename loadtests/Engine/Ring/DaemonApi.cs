@@ -43,7 +43,7 @@ public sealed class DaemonApi : IDisposable
         var good = 0;
         while (true)
         {
-            var (missing, state) = await LookAsync(names, cancel);
+            var (missing, state) = await SampleAsync(names, cancel);
             good = missing.Length == 0 ? good + 1 : 0;
             if (good >= 2)
                 return state!;
@@ -76,7 +76,7 @@ public sealed class DaemonApi : IDisposable
         }
     }
 
-    private async Task<(string Missing, RingReport? State)> LookAsync(string[] names, CancellationToken cancel)
+    private async Task<(string Missing, RingReport? State)> SampleAsync(string[] names, CancellationToken cancel)
     {
         RingReport? state = null;
         foreach (var node in _ring.Nodes)

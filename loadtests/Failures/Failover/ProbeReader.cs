@@ -25,11 +25,10 @@ public sealed class ProbeReader : IDisposable
 
     /// <param name="database">A server with the table <c>post</c>. The reader disposes it.</param>
     /// <param name="topic">A topic in which only one node writes.</param>
-    /// <param name="interval">Null for <see cref="Interval"/>.</param>
-    public ProbeReader(Database database, Guid topic, TimeSpan? interval = null)
+    public ProbeReader(Database database, Guid topic)
     {
         (_database, _topic) = (database, Uuid7.ToBytes(topic));
-        _thread = new($"probe reader {database.Server}", interval ?? Interval, Sample);
+        _thread = new($"probe reader {database.Server}", Interval, Sample);
     }
 
     public void Start() => _thread.Start();

@@ -81,7 +81,7 @@ public abstract class Cluster : IAsyncDisposable
     /// <summary>Writes as fast as possible with the <see cref="LightClient"/>, in a new topic on each node. Then it waits until all nodes
     /// have all accepted writes. These are not in the <see cref="Ledger"/>.</summary>
     /// <exception cref="MeasurementException">The client has failed.</exception>
-    public async Task<LoadTurn> LoadAsync(int clients, int seconds, CancellationToken cancel)
+    public async Task<LoadTrial> LoadAsync(int clients, int seconds, CancellationToken cancel)
     {
         var topics = await NewTopicsAsync(cancel);
         var log = await LightClient.RunAsync(

@@ -114,7 +114,7 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         try
         {
             await StartAsync(all, cancel);
-            foreach (var (round, _, next) in all.InTurns(options.Turns).Where(turn => turn.Side.Cluster is not null))
+            foreach (var (round, _, next) in all.Interleave(options.Turns).Where(turn => turn.Side.Cluster is not null))
                 await StepAsync(next, $"turn {round + 1}", alone: true, () => next.TakeTurnAsync(cancel), cancel);
             foreach (var contestant in all)
             {

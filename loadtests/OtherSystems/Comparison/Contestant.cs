@@ -15,7 +15,7 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
     private readonly List<double> _waits = [],
         _loadedPings = [],
         _linkPercents = [];
-    private readonly List<LoadTurn> _turns = [];
+    private readonly List<LoadTrial> _turns = [];
     private readonly List<(string Person, double Wait)> _replies = [];
     private readonly List<ClusterNumbers> _faults = [];
     private DelayedLink? _link;

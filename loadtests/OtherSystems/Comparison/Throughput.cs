@@ -7,13 +7,13 @@ namespace Connect.LoadTests.OtherSystems.Comparison;
 /// <param name="CatchUpSeconds">From the end of the load until all nodes had all rows, including the time to count them.</param>
 /// <param name="SearchSeconds">From the end of the load until the search of all nodes found the last posts; null without a search.</param>
 /// <param name="Lost">Accepted writes that a node did not get.</param>
-public sealed record LoadTurn(ClientLog Log, double CatchUpSeconds, double? SearchSeconds, int Lost);
+public sealed record LoadTrial(ClientLog Log, double CatchUpSeconds, double? SearchSeconds, int Lost);
 
 /// <summary>The writes of clients that send one after the other, each to one node.</summary>
 /// <param name="Parts">Accepted writes per second in each turn.</param>
 /// <param name="Latency">Of all measured writes, in ms.</param>
 /// <param name="NotAccepted">Writes that failed, or whose copy was pending.</param>
-/// <param name="CatchUpSeconds">The median of <see cref="LoadTurn.CatchUpSeconds"/>.</param>
+/// <param name="CatchUpSeconds">The median of <see cref="LoadTrial.CatchUpSeconds"/>.</param>
 /// <param name="GeneratorPercent">The share of the machine's processor time that the clients used.</param>
 public sealed record Throughput(
     IReadOnlyList<double> Parts,
@@ -35,7 +35,7 @@ public sealed record Throughput(
     /// <summary>Accepted writes per second: the median of the turns.</summary>
     public double Rate => Summary.Of(Parts).P50;
 
-    /// <summary>The median of <see cref="LoadTurn.SearchSeconds"/>; null without a search.</summary>
+    /// <summary>The median of <see cref="LoadTrial.SearchSeconds"/>; null without a search.</summary>
     public double? SearchSeconds { get; init; }
 
     /// <summary>Accepted posts ÷ the time from the first post until the search had all of them; the median of the turns.</summary>
@@ -53,7 +53,7 @@ public sealed record Throughput(
 
     /// <param name="turns">At least one.</param>
     /// <param name="seconds">The measured time of each turn, after <see cref="LeadInSeconds"/>.</param>
-    public static Throughput Of(IReadOnlyList<LoadTurn> turns, double seconds)
+    public static Throughput Of(IReadOnlyList<LoadTrial> turns, double seconds)
     {
         var measured = turns.Select(t => t.Log.Writes.Where(w => w.Ended >= LeadInSeconds && w.Ended < LeadInSeconds + seconds)).ToList();
         var searched = turns.All(t => t.SearchSeconds is not null);

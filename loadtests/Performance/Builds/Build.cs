@@ -27,15 +27,6 @@ internal sealed record Build(string Name, string Folder, Dictionary<string, stri
             ? In(folder)
             : throw new MeasurementException($"The release could not be built. 'scripts/get-release {commit}' says why.");
 
-    /// <summary>The programs that have started a local ring.</summary>
-    /// <exception cref="MeasurementException">They are not in one folder.</exception>
-    public static Build Of(RingUnderTest ring) =>
-        ring.Nodes[0].Settings.Database.RenewCommand is [_, var cli, ..]
-        && Path.GetDirectoryName(cli) is { } folder
-        && File.Exists(Path.Combine(folder, "BoardWeb.dll"))
-            ? In(folder)
-            : throw new MeasurementException($"The ring in {ring.Folder} is not one of a release. Name the commit with --release.");
-
     /// <summary>This checkout, with a board that uses so many percent more processor time.</summary>
     public static Build Planted(int percent) =>
         Checkout with

@@ -19,7 +19,7 @@ internal sealed class BuildComparison(IReadOnlyList<BuildNode> nodes) : IAsyncDi
     /// wake the processor or fill its caches for the other.</summary>
     private static readonly TimeSpan Shift = TimeSpan.FromMilliseconds(50);
 
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200),
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(200),
         LongestFirstRest = TimeSpan.FromMinutes(2),
         LongestRest = TimeSpan.FromSeconds(10);
 
@@ -34,13 +34,12 @@ internal sealed class BuildComparison(IReadOnlyList<BuildNode> nodes) : IAsyncDi
     }
 
     /// <param name="scenario">The text of its file.</param>
-    /// <param name="count">So many of the first nodes take part; null for all.</param>
-    /// <returns>One result for each of them.</returns>
+    /// <returns>One result for each node.</returns>
     /// <exception cref="MeasurementException">The scenario has a mistake, its preparation failed, or a program has ended.</exception>
-    public async Task<List<BuildResult>> RunAsync(string scenario, BuildPlan plan, CancellationToken cancel, int? count = null)
+    public async Task<List<BuildResult>> RunAsync(string scenario, BuildPlan plan, CancellationToken cancel)
     {
         var run = _runs++;
-        var files = nodes.Take(count ?? nodes.Count).Select(node => node.Board.Read(scenario, plan.People, node.Build, run)).ToList();
+        var files = nodes.Select(node => node.Board.Read(scenario, plan.People, node.Build, run)).ToList();
         var (rate, loads) = (RateOf(plan, files[0]), nodes.Zip(files, (node, file) => new BuildLoad(node, file)).ToList());
         try
         {
@@ -117,7 +116,7 @@ internal sealed class BuildComparison(IReadOnlyList<BuildNode> nodes) : IAsyncDi
     private async Task AlternateAsync(List<BuildLoad> loads, BuildPlan plan, double firstRate, CancellationToken cancel)
     {
         var rounds = plan.Alternating.Turns;
-        foreach (var (round, _, load) in loads.InTurns(plan.FindsLimit ? 2 * rounds : rounds))
+        foreach (var (round, _, load) in loads.Interleave(plan.FindsLimit ? 2 * rounds : rounds))
         {
             var turns = load.Result.Alternating;
             var rate = plan.FindsLimit ? RateSearch.NextRate(firstRate, turns.ConvertAll(turn => turn.Holds)) : firstRate;
@@ -137,8 +136,8 @@ internal sealed class BuildComparison(IReadOnlyList<BuildNode> nodes) : IAsyncDi
         async Task<bool> RestsAsync()
         {
             var before = nodes.Sum(node => node.ProcessorTime().Node);
-            await Task.Delay(Look, cancel);
-            return nodes.Sum(node => node.ProcessorTime().Node) - before < nodes.Count * Look.TotalMilliseconds * RestingShare;
+            await Task.Delay(SampleInterval, cancel);
+            return nodes.Sum(node => node.ProcessorTime().Node) - before < nodes.Count * SampleInterval.TotalMilliseconds * RestingShare;
         }
     }
 }

@@ -79,9 +79,9 @@ internal sealed class BuildLoad(BuildNode node, ScenarioFile file) : IDisposable
         var processors =
             $"board {work.Time.Board / percent:0}, database {work.Time.Database / percent:0}, balancer {work.Time.Balancer / percent:0}, "
             + $"daemon {work.Time.Daemon / percent:0}, generator {(ProcessorClock.Of(Environment.ProcessId) - generator) / percent:0}";
-        var turn = new LoadTurn(
+        var turn = new LoadTrial(
             Result.Name,
-            plan.Clients is null ? rate : load.Iterations / LoadTurn.SecondsOf(load),
+            plan.Clients is null ? rate : load.Iterations / LoadTrial.SecondsOf(load),
             _crowd.OpenShare,
             processors,
             load
@@ -102,7 +102,7 @@ internal sealed class BuildLoad(BuildNode node, ScenarioFile file) : IDisposable
         // Far more than 1 % of the requests were slow. Going on would only make a long queue.
         void GiveUpIfSlow(Sample sample)
         {
-            var isSlow = sample.IterationDue > Clock.After(began, leadIn) && sample.Latency > LoadTurn.MaxMilliseconds;
+            var isSlow = sample.IterationDue > Clock.After(began, leadIn) && sample.Latency > LoadTrial.MaxMilliseconds;
             if (isSlow && Interlocked.Increment(ref slow) == 10 + (int)(rate * length.TotalSeconds / 4))
                 stop.Cancel();
         }
@@ -112,7 +112,7 @@ internal sealed class BuildLoad(BuildNode node, ScenarioFile file) : IDisposable
     public void EndTogether(LoadResult load)
     {
         Result.Memory = node.Memory();
-        (Result.Steps, Result.Failed) = (load.ByStep, LoadTurn.ErrorsOf(load));
+        (Result.Steps, Result.Failed) = (load.ByStep, LoadTrial.ErrorsOf(load));
         if (!Result.HasKeptUp(load.Iterations))
             Result.Void.Add($"{file.Name}, {Result.Name}: the machine was too slow for this rate");
         EndTurns(load);
@@ -122,11 +122,11 @@ internal sealed class BuildLoad(BuildNode node, ScenarioFile file) : IDisposable
     /// <param name="load">Its errors can make the result void; null if they cannot.</param>
     public void EndTurns(LoadResult? load)
     {
-        if (load is not null && (load.Latency.Count == 0 || LoadTurn.ErrorsOf(load) + load.Overflow > MaxErrors * load.Latency.Count))
+        if (load is not null && (load.Latency.Count == 0 || LoadTrial.ErrorsOf(load) + load.Overflow > MaxErrors * load.Latency.Count))
             Result.Void.Add(
-                $"{file.Name}, {Result.Name}: {LoadTurn.ErrorsOf(load) + load.Overflow} errors in {load.Latency.Count} requests"
+                $"{file.Name}, {Result.Name}: {LoadTrial.ErrorsOf(load) + load.Overflow} errors in {load.Latency.Count} requests"
             );
-        if (load is not null && _crowd.OpenShare < LoadTurn.MinOpenPages)
+        if (load is not null && _crowd.OpenShare < LoadTrial.MinOpenPages)
             Result.Void.Add($"{file.Name}, {Result.Name}: only {_crowd.OpenShare * 100:0} % of the pages stayed open");
         _crowd.ClosePages();
         foreach (var error in _crowd.TakeFirstErrors())

@@ -69,9 +69,6 @@ internal sealed class BuildNode(Build build, KeptBoard board) : IAsyncDisposable
     /// <summary>The bytes that the board has sent to the load balancer since the start.</summary>
     public double BytesSent() => new BalancerSocket(_ring.BalancerSocket).Traffic().Values.Sum(node => node.BytesOut);
 
-    public Task<long> BufferPoolMiBAsync(CancellationToken cancel) =>
-        _server!.RunAsync(c => c.ExecuteScalar<long>("SELECT @@innodb_buffer_pool_size DIV 1048576"), Timeout, cancel);
-
     /// <summary>The share of the generated posts that are in channels for moderators.</summary>
     public Task<double> HiddenShareAsync(CancellationToken cancel) =>
         _server!.RunAsync(

@@ -37,10 +37,10 @@ public sealed record BuildNumbers(int Posts, BuildResult Checkout, BuildResult B
     {
         if (Checkout.Alternating.Count == 0)
             return "";
-        var best = Both.Select(build => RateSearch.Best(build.Alternating)).OfType<LoadTurn>();
+        var best = Both.Select(build => RateSearch.Best(build.Alternating)).OfType<LoadTrial>();
         var summary = FindsLimit
-            ? $"Highest rates that have held\n\n{LoadTurn.Table(best)}"
+            ? $"Highest rates that have held\n\n{LoadTrial.Table(best)}"
             : $"Each build alone: median and range\n\n{BuildResult.Table(Both)}";
-        return $"\n## {summary}\n## Alternating turns\n\n{LoadTurn.Table(Both.SelectMany(build => build.Alternating))}";
+        return $"\n## {summary}\n## Alternating turns\n\n{LoadTrial.Table(Both.SelectMany(build => build.Alternating))}";
     }
 }

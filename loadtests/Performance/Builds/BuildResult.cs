@@ -7,7 +7,7 @@ namespace Connect.LoadTests.Performance.Builds;
 /// <summary>What one build has done with a scenario.</summary>
 /// <param name="Together">The turns at the same time as the other builds.</param>
 /// <param name="Void">Why the result is not valid.</param>
-public sealed record BuildResult(string Name, List<Work> Together, List<LoadTurn> Alternating, List<string> Void)
+public sealed record BuildResult(string Name, List<Work> Together, List<LoadTrial> Alternating, List<string> Void)
 {
     /// <summary>Some visits that begin in the last turn end after it.</summary>
     private const double MinFinished = 0.9,
@@ -45,7 +45,7 @@ public sealed record BuildResult(string Name, List<Work> Together, List<LoadTurn
         Add("longest wait, ms", turn => turn.Load.Latency.Max);
         return table.ToString();
 
-        void Add(string name, Func<LoadTurn, double> value) =>
+        void Add(string name, Func<LoadTrial, double> value) =>
             table.Row(name, r => $"{r.Alternating.Median(value):0.0} ({r.Alternating.Min(value):0.0} to {r.Alternating.Max(value):0.0})");
     }
 }

@@ -23,10 +23,10 @@ public static class RateSearch
     }
 
     /// <summary>True if the board was overloaded at its highest rate that has held, or at up to a fifth more.</summary>
-    public static bool HasLimit(List<LoadTurn> turns) =>
+    public static bool HasLimit(List<LoadTrial> turns) =>
         Best(turns) is { } best && turns.Exists(turn => turn.IsOverloaded && turn.Rate / best.Rate is > 0.99 and <= 1.2);
 
-    public static LoadTurn? Best(List<LoadTurn> turns) => turns.Where(turn => turn.Holds).MaxBy(turn => turn.Rate);
+    public static LoadTrial? Best(List<LoadTrial> turns) => turns.Where(turn => turn.Holds).MaxBy(turn => turn.Rate);
 
     public static string NoLimit(string build) => $"{build} has held no rate, or was not overloaded just above its highest one";
 }

@@ -12,9 +12,9 @@ public sealed record TimedAnswer(double Milliseconds, int Items)
     /// <summary>Four for each client.</summary>
     private const int Posts = 4 * ComparedKind.Writers;
 
-    public static TimedAnswer OfPosts(LoadTurn turn) => new(Posts * 1000 / turn.RequestsPerSecond, Posts);
+    public static TimedAnswer OfPosts(LoadTrial turn) => new(Posts * 1000 / turn.RequestsPerSecond, Posts);
 
-    public static TimedAnswer OfPage(LoadTurn turn) => new(turn.Load.Latency.P50, ItemsIn(turn.LastAnswer));
+    public static TimedAnswer OfPage(LoadTrial turn) => new(turn.Load.Latency.P50, ItemsIn(turn.LastAnswer));
 
     private static int ItemsIn(string answer) =>
         answer.StartsWith('{')
@@ -43,9 +43,9 @@ public sealed record ComparedKind(string Kind, List<TimedAnswer> Checkout, List<
 
     private Percentiles Ratios => new(Checkout.Zip(Release, (own, other) => own.Milliseconds / other.Milliseconds));
 
-    public static ComparedKind Of(string kind, List<LoadTurn> checkout, List<LoadTurn> release)
+    public static ComparedKind Of(string kind, List<LoadTrial> checkout, List<LoadTrial> release)
     {
-        Converter<LoadTurn, TimedAnswer> read = kind == Posting ? TimedAnswer.OfPosts : TimedAnswer.OfPage;
+        Converter<LoadTrial, TimedAnswer> read = kind == Posting ? TimedAnswer.OfPosts : TimedAnswer.OfPage;
         return new(kind, checkout.ConvertAll(read), release.ConvertAll(read))
         {
             IsRanked = kind.StartsWith(Ranked, StringComparison.Ordinal),

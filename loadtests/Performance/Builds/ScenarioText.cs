@@ -6,7 +6,7 @@ namespace Connect.LoadTests.Performance.Builds;
 /// <summary>Scenarios for a <see cref="KeptBoard"/>: the examples, and those with one kind of request.</summary>
 internal static class ScenarioText
 {
-    public const string Posts = "posts";
+    private const string Posts = "posts";
 
     private const string Reply = "json: { body: \"A short reply of one or two sentences, as most replies are.\" }";
 
@@ -24,20 +24,18 @@ internal static class ScenarioText
     public static string OfProgram(string name, string path) =>
         Of(name, $$"""steps: [{ get: "/api/v1{{path}}", headers: { Authorization: "Bearer ${tokens.token}" } }]""");
 
-    /// <param name="person">The number of the only reader; null for 200 members in turn.</param>
-    /// <param name="postsIn">Every twentieth request is a post in this topic; null for none.</param>
-    public static string OfMembers(string name, string path, int? person = null, Guid? postsIn = null) =>
+    /// <param name="person">The number of the only reader.</param>
+    public static string OfMembers(string name, string path, int person) =>
         Of(
             name,
             $$"""
-            people: {{(person is null ? 200 : 1)}}
+            people: 1
             each-person:
               - get: /signin
               - submit: form:has([name=Password])
-                form: { Name: "{{(person is null ? "${members.name}" : $"person{person}")}}", Password: "${members.password}" }
+                form: { Name: "person{{person}}", Password: "${members.password}" }
             steps:
-              - { weight: 19, get: "{{path}}", check: { contains: /signout } }
-              {{(postsIn is { } topic ? $"- {{ weight: 1, {Post(topic)} }}" : "")}}
+              - { get: "{{path}}", check: { contains: /signout } }
             """
         );
 

@@ -2,8 +2,6 @@ using System.Globalization;
 using Connect.LoadTests.Harness;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
-using Microsoft.AspNetCore.Identity;
-using Microsoft.Extensions.Options;
 
 namespace Connect.LoadTests.Performance.Pages;
 
@@ -23,9 +21,6 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
     private const int Origin = 4_000_000;
     private const int PerTransaction = 5_000;
 
-    /// <summary>The number of topics for which <see cref="AddReadersAsync"/> adds read marks.</summary>
-    private const int RecentTopics = 300;
-
     /// <summary>The number of topics that get replies at the same time.</summary>
     private const int Busy = 2_000;
 
@@ -38,9 +33,6 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
         _topics = new Guid[topics],
         _latest = new Guid[topics];
     private long _made;
-
-    /// <summary>The topic with the most posts.</summary>
-    public Guid BigTopic => _topics[0];
 
     public IReadOnlyList<Guid> Topics => _topics;
 
@@ -143,36 +135,6 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
             if ((made + 1) % (PerTransaction * 40) == 0)
                 await progress.WriteLineAsync($"{made + 1:n0} posts");
         }
-    }
-
-    /// <summary>Gives all people a password, and lets each have read a third of the <see cref="RecentTopics"/> latest topics.</summary>
-    /// <returns>The password. It is random, and hashed only once, so that signing in takes no time.</returns>
-    public async Task<string> AddReadersAsync(RingMember node, CancellationToken cancel)
-    {
-        using var database = node.OpenDatabase(driverSeconds: 60);
-        var password = Guid.NewGuid().ToString("N");
-        var hash = new PasswordHasher<BigBoard>(Options.Create(new PasswordHasherOptions { IterationCount = 1 })).HashPassword(
-            this,
-            password
-        );
-        await BulkRows.InsertAsync(
-            database,
-            "login_key (id, node, account_id, password_hash)",
-            _accounts.Select(account => $"({Hex(NextId(1))},{Origin},{Hex(account)},'{hash}')"),
-            cancel
-        );
-        var recent = Enumerable.Range(0, topics).OrderByDescending(t => _latest[t]).Take(RecentTopics).ToList();
-        await BulkRows.InsertAsync(
-            database,
-            "read_mark (id, node, account_id, subject_id, up_to)",
-            _accounts.SelectMany(account =>
-                recent
-                    .Where(_ => _random.Next(3) == 0)
-                    .Select(t => $"({Hex(NextId(1))},{Origin},{Hex(account)},{Hex(_topics[t])},{Hex(_latest[t])})")
-            ),
-            cancel
-        );
-        return password;
     }
 
     /// <param name="opened">The number of topics that exist.</param>

@@ -14,18 +14,18 @@ public static class HotPageRun
     public static async Task<HotPage> RunAsync(RingMember node, string address, string encoding, int port, CancellationToken cancel)
     {
         var page = node.Settings.Web.Url + address;
-        var bytes = await PlainHttp.CopyAsync(page, encoding, cookie: null, cancel);
+        var bytes = await PlainHttp.CopyAsync(page, encoding, cancel);
         using var constant = await ConstantPages.StartAsync(port, [bytes], cancel);
         var board = node.Process("web") ?? throw new MeasurementException($"The board of {node.Name} is not running.");
         (int Pid, string Url)[] sides = [(board.Pid, page), (constant.Pid, constant.UrlOf(0))];
-        var turns = await sides.TakeTurnsAsync(Rounds, TurnAsync, warmUp: TurnAsync);
+        var turns = await sides.RunTrialsAsync(Rounds, TurnAsync, warmUp: TurnAsync);
         var rates = Array.ConvertAll(turns, side => side.ConvertAll(t => t.Rate));
         return new(encoding, bytes.Length, rates[0], rates[1], turns[0].Median(t => t.Microseconds), turns[1].Median(t => t.Microseconds));
 
         async Task<(double Rate, double Microseconds)> TurnAsync((int Pid, string Url) side)
         {
             var before = ProcessUsage.TryRead(side.Pid)!.CpuTicks;
-            var result = await Wrk.RunAsync(side.Url, Wrk.Reading(encoding, []), Connections, TurnSeconds, cancel);
+            var result = await Wrk.RunAsync(side.Url, Wrk.Reading(encoding), Connections, TurnSeconds, cancel);
             var ticks = ProcessUsage.TryRead(side.Pid)!.CpuTicks - before;
             return (result.Rate, ticks * 1e6 / ProcessUsage.TicksPerSecond / result.Requests);
         }

@@ -98,7 +98,7 @@ public sealed class PagesRun(MeasuredBoard small, MeasuredBoard large, PagesOpti
         Task<long[]> RowsReadAsync() => Task.WhenAll(_boards.Select(board => board.RowsReadAsync(cancel)));
 
         Task<List<(double Milliseconds, int Bytes)>[]> RepeatAsync(int times) =>
-            Enumerable.Range(0, kind.Length).ToList().TakeTurnsAsync(times, board => RequestAsync(board, kind[board], cancel));
+            Enumerable.Range(0, kind.Length).ToList().RunTrialsAsync(times, board => RequestAsync(board, kind[board], cancel));
     }
 
     private async Task<(double Milliseconds, int Bytes)> RequestAsync(int board, PageKind kind, CancellationToken cancel)

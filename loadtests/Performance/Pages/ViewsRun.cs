@@ -28,7 +28,7 @@ public static class ViewsRun
         async Task<ViewsCost> CompareAsync(string readers, string? cookie)
         {
             string[] headers = ["Any-Purpose", "Sec-Purpose"];
-            var rates = await headers.TakeTurnsAsync(Rounds, header => RateAsync(header, 1), header => RateAsync(header, WarmUpSeconds));
+            var rates = await headers.RunTrialsAsync(Rounds, header => RateAsync(header, 1), header => RateAsync(header, WarmUpSeconds));
             return new(readers, rates[0].Median(r => r), rates[1].Median(r => r), rates[0].Zip(rates[1]).Median(r => r.Second / r.First));
 
             async Task<double> RateAsync(string header, int seconds) =>

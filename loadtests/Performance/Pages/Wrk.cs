@@ -6,8 +6,7 @@ using Connect.LoadTests.Ring;
 namespace Connect.LoadTests.Performance.Pages;
 
 /// <summary>What <see cref="Wrk"/> has measured.</summary>
-/// <param name="P99">The 99th percentile of the response times, in ms.</param>
-public sealed record WrkResult(long Requests, double Seconds, double P99)
+public sealed record WrkResult(long Requests, double Seconds)
 {
     /// <summary>Requests per second.</summary>
     public double Rate => Requests / Seconds;
@@ -17,50 +16,19 @@ public sealed record WrkResult(long Requests, double Seconds, double P99)
 public static partial class Wrk
 {
     private const string Report = """
-        function done(all, latency)
+        function done(all)
           local e = all.errors
           local errors = e.connect + e.read + e.write + e.status + e.timeout
-          io.write(string.format("result %d %d %d %d\n", all.requests, all.duration, latency:percentile(99), errors))
+          io.write(string.format("result %d %d %d\n", all.requests, all.duration, errors))
         end
         """;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>A script that requests a page with each of these cookies in turn.</summary>
-    /// <param name="cookies">Values of the header; none for guests.</param>
-    public static string Reading(string encoding, IEnumerable<string> cookies) =>
-        $$"""
-            wrk.headers["Accept-Encoding"] = [[{{encoding}}]]
-            local cookies, requests, sent = { {{string.Join(',', cookies.Select(c => $"[[{c}]]"))}} }, {}, 0
-            function init()
-              for i, cookie in ipairs(cookies) do
-                wrk.headers["Cookie"] = cookie
-                requests[i] = wrk.format()
-              end
-            end
-            if #cookies > 0 then
-              function request()
-                sent = sent + 1
-                return requests[sent % #requests + 1]
-              end
-            end
-            """;
+    /// <summary>A script that requests a page as a guest.</summary>
+    public static string Reading(string encoding) => $"""wrk.headers["Accept-Encoding"] = [[{encoding}]]""";
 
-    /// <summary>A script that sends this text to the API again and again, each time with a new idempotency key.</summary>
-    /// <param name="text">Needs no escapes in JSON.</param>
-    public static string Posting(string token, string text) =>
-        $$"""
-            wrk.method, wrk.body = "POST", [[{"body":"{{text}}"}]]
-            wrk.headers["Authorization"], wrk.headers["Content-Type"] = [[Bearer {{token}}]], "application/json"
-            local sent = 0
-            function request()
-              sent = sent + 1
-              wrk.headers["Idempotency-Key"] = "{{Guid.NewGuid():N}}" .. sent
-              return wrk.format()
-            end
-            """;
-
-    /// <param name="script">From <see cref="Reading"/> or <see cref="Posting"/>. It is in a private file, because it has secrets.</param>
+    /// <param name="script">In Lua. It is in a private file, because it can have secrets.</param>
     /// <exception cref="MeasurementException">A request failed.</exception>
     public static async Task<WrkResult> RunAsync(string url, string script, int connections, int seconds, CancellationToken cancel)
     {
@@ -72,8 +40,8 @@ public static partial class Wrk
             using var wrk = ChildProcess.Start("wrk", [.. load, "--script", file, url]);
             var said = await wrk.Output.ReadToEndAsync(cancel).WaitAsync(TimeSpan.FromSeconds(seconds) + Timeout, cancel);
             long[] numbers = [.. Result().Match(said).Groups[1].Captures.Select(c => long.Parse(c.Value, CultureInfo.InvariantCulture))];
-            return numbers is [> 0 and var requests, var microseconds, var p99, 0]
-                ? new(requests, microseconds / 1e6, p99 / 1e3)
+            return numbers is [> 0 and var requests, var microseconds, 0]
+                ? new(requests, microseconds / 1e6)
                 : throw new MeasurementException($"wrk did not get only valid responses from {url}:\n{said}");
         }
         finally
@@ -82,6 +50,6 @@ public static partial class Wrk
         }
     }
 
-    [GeneratedRegex(@"result(?: (\d+)){4}")]
+    [GeneratedRegex(@"result(?: (\d+)){3}")]
     private static partial Regex Result();
 }

@@ -15,7 +15,7 @@ internal sealed class SlowBrowser : IDisposable
     private const int Slowdown = 4;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30),
-        LookEvery = TimeSpan.FromMilliseconds(10);
+        SampleInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly DirectoryInfo _profile = Directory.CreateTempSubdirectory("connect-phone-");
     private readonly ClientWebSocket _socket = new();
@@ -116,7 +116,7 @@ internal sealed class SlowBrowser : IDisposable
     /// <summary>Ends when the condition holds and the browser has drawn a frame.</summary>
     public async Task UntilAsync(string condition)
     {
-        if (!await Poll.WithinAsync(Deadline, LookEvery, async () => (bool?)await ValueAsync($"!!({condition})") == true, _cancel))
+        if (!await Poll.WithinAsync(Deadline, SampleInterval, async () => (bool?)await ValueAsync($"!!({condition})") == true, _cancel))
             throw new MeasurementException($"The page does not get to this state: {condition}");
         await ValueAsync("new Promise(done => requestAnimationFrame(() => setTimeout(done)))");
     }

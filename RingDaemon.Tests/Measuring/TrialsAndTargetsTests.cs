@@ -1,14 +1,12 @@
 using Connect.LoadTests.Harness;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Performance.Pages;
-using Connect.LoadTests.Performance.Speed;
 using Connect.LoadTests.Results;
 using Xunit;
-using SpeedKind = Connect.LoadTests.Performance.Speed.Comparison;
 
 namespace Connect.RingDaemon.Tests.Measuring;
 
-public class TurnsAndTargetsTests
+public class TrialsAndTargetsTests
 {
     [Fact]
     public async Task All_sides_warm_up_first_and_then_take_turns_in_changing_order()
@@ -16,7 +14,7 @@ public class TurnsAndTargetsTests
         var calls = "";
         string[] sides = ["a", "b", "c"];
 
-        var turns = await sides.TakeTurnsAsync(3, side => Task.FromResult((calls += side).Length), _ => Task.FromResult(calls += "-"));
+        var turns = await sides.RunTrialsAsync(3, side => Task.FromResult((calls += side).Length), _ => Task.FromResult(calls += "-"));
 
         Assert.Equal("---abccbaabc", calls);
         Assert.Equal("4 9 10", string.Join(' ', turns[0]));
@@ -32,26 +30,6 @@ public class TurnsAndTargetsTests
 
         Assert.Equal("| # | ms | by |\n| --- | ---: | --- |\n| 1 | 2.5 | n1 |\n", MarkdownTable.Of("# | ms | by", "1 | 2.5 | n1"));
         Assert.Equal("| | one | three |\n| --- | ---: | --- |\n| letters | 3 | - |\n", columns.ToString());
-    }
-
-    [Theory]
-    [InlineData(SpeedNumbers.MemberTopic, 3300)]
-    [InlineData(SpeedNumbers.BalancedGuestTopic, 5000)]
-    [InlineData(SpeedNumbers.MemberFrontWhilePosting, 3000)]
-    [InlineData(SpeedNumbers.MemberTopicWhilePosting, 4800)]
-    public void A_kind_of_request_misses_its_target_below_its_share(string kind, int lowestRate)
-    {
-        Assert.DoesNotContain(VerdictsAt(lowestRate), v => !v.Passed);
-        Assert.StartsWith($"{kind}:", Assert.Single(VerdictsAt(lowestRate - 1), v => !v.Passed).Target, StringComparison.Ordinal);
-
-        IReadOnlyList<Verdict> VerdictsAt(int rate)
-        {
-            var kinds = typeof(SpeedNumbers).GetFields().Select(constant => (string)constant.GetRawConstantValue()!);
-            var pages = kinds.Select(k => Speed(k, k == kind ? rate : 6000));
-            return new SpeedNumbers("MariaDB", [.. pages], Speed("posts", 6000), [50]).Verdicts;
-        }
-
-        static SpeedKind Speed(string name, double rate) => new(name, 1, [new(rate, 1, 1, 1, 1)], [new(10000, 1, 1, 1, 1)]);
     }
 
     [Theory]

@@ -1,11 +1,10 @@
 using System.Net;
 using System.Text;
-using Connect.LoadTests.Harness;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.Node.Files;
 
-namespace Connect.LoadTests.Operations.Pools;
+namespace Connect.LoadTests.Harness;
 
 /// <summary>Uploads and reads the pictures of a gallery through the load balancer, with the calls of gallery clients.</summary>
 public sealed class GalleryLoad : IDisposable

@@ -4,11 +4,11 @@ using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Performance.Builds;
 
-/// <summary>A turn in which only one build has load.</summary>
+/// <summary>A trial in which only one build has load.</summary>
 /// <param name="Rate">Visits per second.</param>
 /// <param name="OpenPages">The share of the members whose stream was open at the end.</param>
 /// <param name="Processors">For each program, in percent of the machine's processor time.</param>
-public sealed record LoadTurn(string Board, double Rate, double OpenPages, string Processors, LoadResult Load)
+public sealed record LoadTrial(string Board, double Rate, double OpenPages, string Processors, LoadResult Load)
 {
     private const string Head =
         "board | visits/s | holds | requests/s | p50, ms | p99, ms | longest, ms | errors | open pages, % | processor time, %";
@@ -53,7 +53,7 @@ public sealed record LoadTurn(string Board, double Rate, double OpenPages, strin
 
     public static int ErrorsOf(LoadResult load) => load.Outcomes.Where(o => o.Key is not (Outcome.Ok or Outcome.Pending)).Sum(o => o.Value);
 
-    public static string Table(IEnumerable<LoadTurn> turns) => MarkdownTable.Of(turns, Head, turn => turn.Row());
+    public static string Table(IEnumerable<LoadTrial> turns) => MarkdownTable.Of(turns, Head, turn => turn.Row());
 
     public string Row() =>
         $"{Board} | {Rate:0} | {Word} | {RequestsPerSecond:0} | {Load.Latency.P50:0.0} "
