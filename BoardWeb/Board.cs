@@ -132,7 +132,7 @@ public static class Board
         services.AddJobs<AlertWatch>().AddJobs<AlertPings>();
         services.AddSingleton<TopicPageReader>().AddSingleton<KeptLists>();
         services.AddSingleton<ComponentHtml>().AddSingleton<Authors>().AddSingleton<TopicRowHtml>().AddSingleton<HereHtml>();
-        services.AddScoped<PageLook>().AddSingleton(new PagePart(PageSlot.ChannelSettings, "/Pages/Administration/_ChannelColor.cshtml"));
+        services.AddScoped<PageTheme>().AddSingleton(new PagePart(PageSlot.ChannelSettings, "/Pages/Administration/_ChannelColor.cshtml"));
         services.AddSingleton<CompressedFragments>().AddSingleton<PageFrames>().AddSingleton<SharedPartials>().AddScoped<MemberParts>();
         services.AddSingleton<FrontViews>().AddSingleton<FrontPage>();
         services.AddCoreSections();
@@ -248,7 +248,7 @@ public static class Board
         app.MapLiveList();
         app.MapFeeds();
         app.MapApp();
-        app.MapLook();
+        app.MapTheme();
         app.MapSitemaps();
         FileServing.Map(app);
         app.MapRazorPages();

@@ -57,7 +57,7 @@ internal static class CoreServices
             .AddSingleton<AppearanceTexts>()
             .AddSingleton<BoardTextFiles>()
             .AddSingleton<AppearanceEditing>()
-            .AddSingleton<LookEditing>();
+            .AddSingleton<ThemeEditing>();
         services.AddSingleton<TopicRenewal>().AddHostedService(p => p.GetRequiredService<TopicRenewal>());
         services
             .AddSingleton<TopicActivityReader>()

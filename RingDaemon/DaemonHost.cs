@@ -197,7 +197,7 @@ public static class DaemonHost
             {
                 var (balancer, starter) = (p.GetRequiredService<ILoadBalancer>(), p.GetRequiredService<LoadBalancerStarter>());
                 var http = p.GetRequiredService<HttpClient>();
-                Func<Task<LoadBalancerLook>>? elb = p.GetService<ElbProbe>() is { } probe ? probe.LookAsync : null;
+                Func<Task<LoadBalancerSample>>? elb = p.GetService<ElbProbe>() is { } probe ? probe.LookAsync : null;
                 return new LoadBalancerProbe(settings.Web.CheckedUrl, balancer, () => starter.Failure, http, settings.Clock, elb);
             });
         services

@@ -19,10 +19,13 @@ public sealed class FragmentTests
     [Fact]
     public void A_frame_gets_the_values_of_each_page_and_encodes_their_texts()
     {
-        var (first, list) = (new DefaultHttpContext(), new GapList());
+        var (first, list) = (new DefaultHttpContext(), new PlaceholderList());
         first.Features.Set(list);
-        var gaps = first.GapsOf(new Uri("http://first/"));
-        var (text, html) = (gaps.Text(2, (uri, i) => $"<{uri.Host[..i]}>"), gaps.Html((page, uri) => page.Html.Add($"<b>{uri.Port}</b>")));
+        var placeholders = first.PlaceholdersOf(new Uri("http://first/"));
+        var (text, html) = (
+            placeholders.Text(2, (uri, i) => $"<{uri.Host[..i]}>"),
+            placeholders.Html((page, uri) => page.Html.Add($"<b>{uri.Port}</b>"))
+        );
         var frame = new PageFrame(Encoding.UTF8.GetBytes($"ä{html}{text} Ann {text}"), list, ["Ann"]);
         var second = new PageWriter(new DefaultHttpContext(), new("key", [new Uri("http://second:7/")], ["Ben"]));
         frame.Fill(second);
@@ -33,8 +36,8 @@ public sealed class FragmentTests
     public void A_gap_cannot_keep_the_data_of_its_first_reader()
     {
         var context = new DefaultHttpContext();
-        context.Features.Set(new GapList());
-        Assert.Throws<ArgumentException>(() => context.GapsOf("value").Text(_ => context.User));
+        context.Features.Set(new PlaceholderList());
+        Assert.Throws<ArgumentException>(() => context.PlaceholdersOf("value").Text(_ => context.User));
     }
 
     /// <summary>The decompressor verifies the checksum and the length. Few different bytes compress well, and 256 not at all.</summary>

@@ -45,7 +45,7 @@ public sealed class RequestAdmissionTests
         foreach (var guest in guests)
         {
             Assert.NotNull(await guest);
-            _time.Advance(Room.LongestTurn);
+            _time.Advance(Room.LongestSlot);
         }
     }
 

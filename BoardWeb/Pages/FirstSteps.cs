@@ -96,5 +96,5 @@ public sealed class FirstStepChecks(
 
     /// <summary>They can have any address, but guests must be able to read them.</summary>
     private static bool HasBothPages(BoardSettings settings) =>
-        settings.Look.Pages.Count(page => page.Slug != FreePage.Terms && page.Readers <= ShownLook.ReaderOf(settings, Identity.Guest)) > 1;
+        settings.Look.Pages.Count(page => page.Slug != FreePage.Terms && page.Readers <= ShownTheme.ReaderOf(settings, Identity.Guest)) > 1;
 }

@@ -22,7 +22,7 @@ public sealed partial class FreePageModel(ChangeFeed feed, BoardSettingsReader s
     {
         await feed.CurrentAsync(cancel);
         var board = settings.Current;
-        if (board.Look.PageAt(Route("slug")) is not { } found || found.Readers > ShownLook.ReaderOf(board, User))
+        if (board.Look.PageAt(Route("slug")) is not { } found || found.Readers > ShownTheme.ReaderOf(board, User))
             return NotFound();
         if (await texts.FindAsync(found.Text, cancel) is not { } body)
             return NotFound();

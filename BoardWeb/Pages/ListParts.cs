@@ -16,12 +16,12 @@ public static class ListParts
 
     /// <summary>What a view writes for the number of unread posts of a subject.</summary>
     public static IHtmlContent Count(HttpContext context, BoardOverview overview, Guid subject) =>
-        context.GapsOf(overview).Html(subject, (page, own, id) => page.AddOwn(CountOf(own, id)));
+        context.PlaceholdersOf(overview).Html(subject, (page, own, id) => page.AddOwn(CountOf(own, id)));
 
     /// <summary>What a view writes for the rows of a list.</summary>
     public static IHtmlContent Rows(HttpContext context, IReadOnlyList<TopicRow> rows) =>
         context
-            .GapsOf(rows)
+            .PlaceholdersOf(rows)
             .Html(
                 (page, own) =>
                 {

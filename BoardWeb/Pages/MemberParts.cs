@@ -19,7 +19,7 @@ public sealed class MemberParts(
     NotificationCount notifications,
     ModerationCount waiting,
     BoardSettings settings,
-    PageLook look,
+    PageTheme theme,
     IWriteState gate
 )
 {
@@ -88,9 +88,9 @@ public sealed class MemberParts(
                 reader,
                 Language.Edition,
                 settings,
-                look.Of(page.HttpContext),
+                theme.Of(page.HttpContext),
                 (gate.WhyOnlyRead, page.ViewData["Behind"] is true, page.ViewData["Pending"] is true, page.ViewData["Confirmation"])
             );
 
-    private sealed record LayoutKey(object Page, object Reader, string Language, BoardSettings Settings, ShownLook Look, object Notices);
+    private sealed record LayoutKey(object Page, object Reader, string Language, BoardSettings Settings, ShownTheme Look, object Notices);
 }

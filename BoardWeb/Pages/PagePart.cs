@@ -66,14 +66,14 @@ public enum PageSlot
 }
 
 /// <summary>A partial view of a feature, registered as a service. Topics and lists are written from shared frames. There, it
-/// must read only its <see cref="Shape"/> or <see cref="ShapeInTopic"/> outside its gaps.</summary>
+/// must read only its <see cref="Shape"/> or <see cref="ShapeInTopic"/> outside its placeholders.</summary>
 /// <param name="View">Its path, such as <c>/Features/Name/_Part.cshtml</c>.</param>
 public sealed record PagePart(PageSlot Slot, string View)
 {
     /// <summary>For <see cref="PageSlot.Tabs"/>: all that the view reads about a reader, as a value that compares by content.</summary>
     public Func<IServiceProvider, ClaimsPrincipal, object>? Shape { get; init; }
 
-    /// <summary>For the slots with a <see cref="Forum.TopicPage"/>: all that the view reads outside its gaps and the <see
+    /// <summary>For the slots with a <see cref="Forum.TopicPage"/>: all that the view reads outside its placeholders and the <see
     /// cref="Forum.TopicFrame"/>. If it is null, the view may also read the topic, its channel and its own details, and the topic gets a
     /// frame of its own.</summary>
     public Func<Forum.TopicPage, ClaimsPrincipal, object?>? ShapeInTopic { get; init; }

@@ -12,7 +12,7 @@ internal sealed class PlacesInSearch(ChannelReader channels, BoardSettingsReader
     {
         var found = (await channels.AllAsync(user, cancel)).Where(channel => !channel.IsDeleted).Select(Of).ToList();
         var board = settings.Current;
-        foreach (var page in board.Look.Pages.Where(page => page.Readers <= ShownLook.ReaderOf(board, user)))
+        foreach (var page in board.Look.Pages.Where(page => page.Readers <= ShownTheme.ReaderOf(board, user)))
             found.Add(new("page", page.Title, page.Address, T["SearchIs.Page"]) { Slug = page.Slug });
         if (board.HasRules)
             found.Add(new("page", T["Rules"], "/rules", T["SearchIs.Page"]));

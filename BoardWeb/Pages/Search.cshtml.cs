@@ -17,7 +17,7 @@ public sealed class SearchModel(
     NameSearch names,
     TopicReader topics,
     ChannelReader channels,
-    PageLook look
+    PageTheme theme
 ) : BoardPage
 {
     /// <summary>A result names so many of the words that it lacks.</summary>
@@ -76,7 +76,7 @@ public sealed class SearchModel(
 
     /// <summary>The form for a new topic with the search as its title; null if the search is no question to the board.</summary>
     public string? NewTopicAddress =>
-        HasOrders && Fault is null && !look.ShowsConversations
+        HasOrders && Fault is null && !theme.ShowsConversations
             ? QueryHelpers.AddQueryString(
                 Channels.Any(each => each.HasSlug(Channel)) ? $"/c/{Channel}/new" : "/new-topic",
                 "title",
@@ -139,7 +139,7 @@ public sealed class SearchModel(
         (Q, Channel, Author, Since, Until, Kind, Order) = (q, channel, author, since, until, kind, order);
         if (topic is { } id && (Topic = await topics.FindAsync(id, User, cancel)) is null)
             return NotFound();
-        look.ShowsConversations = Topic is { IsConversation: true };
+        theme.ShowsConversations = Topic is { IsConversation: true };
         Channels = await channels.AllAsync(User, cancel);
         var (filters, invalid) = SearchFilters.Of(Channel, Author, Since, Until);
         Fault = invalid?.Fault ?? items.KindFault(kind) ?? RankedSearch.OrderFault(order) ?? RankedSearch.CursorFault(after);
@@ -152,7 +152,7 @@ public sealed class SearchModel(
         (var scope, Fault) = await search.ScopeAsync(query.Filters, Topic?.Id, User, cancel);
         if (scope is null)
             return FormWithErrors();
-        look.ShowsConversations |= scope.Conversations is not null;
+        theme.ShowsConversations |= scope.Conversations is not null;
         var hasPosts = string.IsNullOrEmpty(kind);
         (Query, Result) = (query, SearchResult.Empty);
         // Filters like is:solved choose topics, so each is listed once. With an author, the posts are what was asked for.

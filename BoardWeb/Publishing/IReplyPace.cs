@@ -8,12 +8,12 @@ namespace Connect.BoardWeb.Publishing;
 public interface IReplyPace
 {
     /// <summary>Every reply asks, so a topic without a limit must cost no query.</summary>
-    ValueTask<ReplyTurn> TakeTurnAsync(ClaimsPrincipal user, TopicView topic, CancellationToken cancel);
+    ValueTask<ReplyLock> LockAsync(ClaimsPrincipal user, TopicView topic, CancellationToken cancel);
 }
 
 /// <summary>Lasts until a reply is saved or refused, so that the next one of its author can count it.</summary>
 /// <param name="Refusal">Null if the reply can be saved now.</param>
-public readonly record struct ReplyTurn(Refusal? Refusal, Action? End) : IDisposable
+public readonly record struct ReplyLock(Refusal? Refusal, Action? End) : IDisposable
 {
     public void Dispose() => End?.Invoke();
 }

@@ -216,10 +216,10 @@ public sealed class Posting(
             return Refusal.Invalid("inReplyTo", T["PostForModeratorsNoReply"]);
         if (inReplyTo is not null && (answered is not { IsHeld: false } || answered.Topic != target.Id))
             return new Refusal(StatusCodes.Status422UnprocessableEntity, [("inReplyTo", T["NoSuchPostInTopic"])]);
-        using var turn = pace is null ? default : await pace.TakeTurnAsync(user, target, cancel);
+        using var replyLock = pace is null ? default : await pace.LockAsync(user, target, cancel);
         // A repeated request must get the answer of the first one.
         if (
-            turn.Refusal is { } early
+            replyLock.Refusal is { } early
             && (string.IsNullOrEmpty(key) || (await FindRepeatedAsync(user, key, isTopic: false)).Existing is null)
         )
             return early;

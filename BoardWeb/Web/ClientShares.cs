@@ -8,10 +8,10 @@ using Connect.Node;
 namespace Connect.BoardWeb.Web;
 
 /// <summary>How many requests can use a resource at the same time.</summary>
-/// <param name="Waiting">Further requests of one client that can wait for their turn.</param>
+/// <param name="Waiting">Further requests of one client that can wait for a lease.</param>
 public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.MaxValue)
 {
-    /// <summary>How long a request waits for its turn. By default, as long as the earlier ones can take on an overloaded node.</summary>
+    /// <summary>How long a request waits for its lease. By default, as long as the earlier ones can take on an overloaded node.</summary>
     public TimeSpan MaxWait { get; init; } = Room.MaxWait;
 
     /// <summary>The limit for all guests of a node together. The rest is for members.</summary>
@@ -54,7 +54,7 @@ public sealed class ClientShares(
         resource switch
         {
             SharedResource.Pages => new(PerClient: 4, Waiting: NodeMemory.Here.WaitingOfClient),
-            SharedResource.Searches => new(PerClient: 1, Waiting: 100), // SearchTurns has the limit of the node
+            SharedResource.Searches => new(PerClient: 1, Waiting: 100), // SearchSlots has the limit of the node
             // A whole class can send the form to sign up in the same second.
             SharedResource.Passwords => new(PerClient: 1, Waiting: 100),
             SharedResource.Streams => new(PerClient: 500, Waiting: 0) { ForGuests = 8000 }, // ArrivalWatch has the limit of the node
@@ -77,19 +77,19 @@ public sealed class ClientShares(
         );
     }
 
-    /// <summary>Runs a request when it is its turn.</summary>
+    /// <summary>Runs a request when it has a lease.</summary>
     /// <exception cref="TooManyRequestsException">The client uses its whole share.</exception>
     /// <exception cref="NodeBusyException">Other clients use all of the resource.</exception>
     public async Task RunAsync(SharedResource resource, HttpContext context, RequestDelegate next)
     {
-        using var turn = await TryEnterAsync(resource, context, maxWait: null);
-        if (turn is null)
+        using var lease = await TryEnterAsync(resource, context, maxWait: null);
+        if (lease is null)
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable; // an exception would cost more than the answer
         else
             await next(context);
     }
 
-    /// <summary>Waits for the turn of a request, or of a part of it. The turn lasts until the result is disposed.</summary>
+    /// <summary>Waits for the lease of a request, or of a part of it. The lease lasts until the result is disposed.</summary>
     /// <param name="maxWait">Null for <see cref="ShareLimit.MaxWait"/>.</param>
     /// <inheritdoc cref="RunAsync" path="/exception"/>
     public async ValueTask<IDisposable> EnterAsync(SharedResource resource, HttpContext context, TimeSpan? maxWait = null) =>
@@ -101,24 +101,24 @@ public sealed class ClientShares(
     private static bool IsWork(SharedResource resource) => resource is SharedResource.Pages or SharedResource.Searches;
 
     /// <returns>Null if the node turns this guest away.</returns>
-    private async ValueTask<Turn?> TryEnterAsync(SharedResource resource, HttpContext context, TimeSpan? maxWait)
+    private async ValueTask<Lease?> TryEnterAsync(SharedResource resource, HttpContext context, TimeSpan? maxWait)
     {
         if (IsWork(resource) && admission?.TurnsAway(context) == true)
             return null;
-        var (turn, client) = (new Turn(maxWait), clientOf(context));
+        var (lease, client) = (new Lease(maxWait), clientOf(context));
         var isMemberInCrowd = client?.Account is not null && admission?.HasCrowd == true;
         try
         {
             if (client is not null)
-                await WaitForSharesAsync(turn, resource, client.Value, isMemberInCrowd, context.RequestAborted);
-            if (!await IsAdmittedAsync(turn, resource, context))
+                await WaitForSharesAsync(lease, resource, client.Value, isMemberInCrowd, context.RequestAborted);
+            if (!await IsAdmittedAsync(lease, resource, context))
             {
-                turn.Dispose();
+                lease.Dispose();
                 return null;
             }
             if (client is not null && IsWork(resource))
-                turn.Add(budget.Measure(client.Value.Address, isMemberInCrowd));
-            if (!turn.TryAdd(_running.TryAcquire(new(resource, Holder.Node, ""))))
+                lease.Add(budget.Measure(client.Value.Address, isMemberInCrowd));
+            if (!lease.TryAdd(_running.TryAcquire(new(resource, Holder.Node, ""))))
                 throw new NodeBusyException(
                     resource switch
                     {
@@ -127,27 +127,27 @@ public sealed class ClientShares(
                         _ => T["BusyExports"],
                     }
                 );
-            return turn;
+            return lease;
         }
         catch
         {
-            turn.Dispose();
+            lease.Dispose();
             throw;
         }
     }
 
-    private async ValueTask<bool> IsAdmittedAsync(Turn turn, SharedResource resource, HttpContext context)
+    private async ValueTask<bool> IsAdmittedAsync(Lease lease, SharedResource resource, HttpContext context)
     {
         if (admission is null)
             return true;
         if (IsWork(resource))
         {
-            if (await admission.BeginWorkAsync(context, turn.Age) is not { } work)
+            if (await admission.BeginWorkAsync(context, lease.Age) is not { } work)
                 return false;
-            turn.Add(work);
+            lease.Add(work);
             return true;
         }
-        if (Ticket.Of(context).Rank == Rank.Member || turn.TryAdd(_running.TryAcquire(new(resource, Holder.Guests, ""))))
+        if (Ticket.Of(context).Rank == Rank.Member || lease.TryAdd(_running.TryAcquire(new(resource, Holder.Guests, ""))))
             return true;
         admission.TurnAway(context);
         return false;
@@ -176,36 +176,36 @@ public sealed class ClientShares(
     }
 
     private async ValueTask WaitForSharesAsync(
-        Turn turn,
+        Lease lease,
         SharedResource resource,
         LimitedClient client,
         bool isMemberInCrowd,
         CancellationToken cancel
     )
     {
-        await WaitAsync(turn, new(resource, Holder.Client, client.Name), cancel);
+        await WaitAsync(lease, new(resource, Holder.Client, client.Name), cancel);
         if (client.Account is not null)
-            await WaitAsync(turn, new(resource, Holder.Address, client.Address), cancel);
+            await WaitAsync(lease, new(resource, Holder.Address, client.Address), cancel);
         // Members at one address do not queue up for the sake of a crowd.
         if (isMemberInCrowd && !budget.IsExceeded(client.Address))
             return;
         if (IsWork(resource) && budget.MustRunAlone(client.Address))
         {
-            await WaitAsync(turn, new(SharedResource.Pages, Holder.AddressAmongOthers, client.Address), cancel);
+            await WaitAsync(lease, new(SharedResource.Pages, Holder.AddressAmongOthers, client.Address), cancel);
             await Task.Delay(budget.PauseOf(client.Address), cancel);
         }
     }
 
-    private async ValueTask WaitAsync(Turn turn, Share share, CancellationToken cancel)
+    private async ValueTask WaitAsync(Lease lease, Share share, CancellationToken cancel)
     {
-        if (turn.TryAdd(_running.TryAcquire(share)))
+        if (lease.TryAdd(_running.TryAcquire(share)))
             return;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var maxWait = turn.MaxWait ?? LimitOf(share.Resource).MaxWait;
-        deadline.CancelAfter(maxWait - turn.Age is { Ticks: > 0 } left ? left : TimeSpan.Zero);
+        var maxWait = lease.MaxWait ?? LimitOf(share.Resource).MaxWait;
+        deadline.CancelAfter(maxWait - lease.Age is { Ticks: > 0 } left ? left : TimeSpan.Zero);
         try
         {
-            if (turn.TryAdd(await _running.AcquireAsync(share, deadline.Token)))
+            if (lease.TryAdd(await _running.AcquireAsync(share, deadline.Token)))
                 return;
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
@@ -219,7 +219,7 @@ public sealed class ClientShares(
     private readonly record struct Share(SharedResource Resource, Holder Holder, string Name);
 
     /// <summary>What a request holds. It is released in reverse order.</summary>
-    private sealed class Turn(TimeSpan? maxWait) : IDisposable
+    private sealed class Lease(TimeSpan? maxWait) : IDisposable
     {
         private readonly long _began = Stopwatch.GetTimestamp();
         private readonly Stack<IDisposable> _held = new();

@@ -44,7 +44,7 @@ internal static class RunVerb
                     _ = stop.CancelAsync();
                 });
                 using var output = new LastingOutput(parse.InvocationConfiguration.Output);
-                var run = new ForegroundRun(request, peers, TextWriter.Synchronized(output), RestartTurn.RunAsync);
+                var run = new ForegroundRun(request, peers, TextWriter.Synchronized(output), LeasedRestart.RunAsync);
                 foreach (var warning in ForegroundOptions.Misspelled(Environment.GetEnvironmentVariables().Keys.Cast<string>()))
                     run.Doing(warning);
                 using var memory = new IdleMemory();

@@ -19,7 +19,7 @@ internal static class WatchVerb
             {
                 if (Installation.IsForeground)
                     throw new UsageException("connect run watches its programs itself.");
-                await new ProgramWatcher(parse.InvocationConfiguration.Output, RestartTurn.RunAsync).RunAsync(untilCalm: true, cancel);
+                await new ProgramWatcher(parse.InvocationConfiguration.Output, LeasedRestart.RunAsync).RunAsync(untilCalm: true, cancel);
                 return ExitCodes.Done;
             }
         );

@@ -23,7 +23,7 @@ public static class DecisionKinds
         .. EntryKinds.All,
         .. SpamKinds.All,
         .. AppearanceKinds.All,
-        .. LookKinds.All,
+        .. ThemeKinds.All,
         .. NewcomerKinds.All,
         .. SettingKinds.All,
         .. ErasureKinds.All,

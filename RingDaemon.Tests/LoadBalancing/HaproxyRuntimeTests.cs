@@ -517,7 +517,7 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
         await Until(async () => (await named.LookAsync(Cancel)).Fault is null);
     }
 
-    private static bool Says(LoadBalancerLook look, string words) => look.Fault?.Contains(words, StringComparison.Ordinal) == true;
+    private static bool Says(LoadBalancerSample sample, string words) => sample.Fault?.Contains(words, StringComparison.Ordinal) == true;
 
     private async Task StartAgainAsync(params (string Name, string Value)[] limits)
     {

@@ -6,8 +6,8 @@ namespace Connect.RingDaemon.Tests.Ring;
 public sealed class RestartRuleTests
 {
     private static readonly TimeSpan Interval = RestartRule.Interval(120);
-    private static readonly ProgramLook SilentServer = new(NodeProgram.Database, "first", Symptom.Silent);
-    private static readonly ProgramLook BrokenAccounts = SilentServer with { Symptom = Symptom.BrokenAccounts };
+    private static readonly ProgramSample SilentServer = new(NodeProgram.Database, "first", Symptom.Silent);
+    private static readonly ProgramSample BrokenAccounts = SilentServer with { Symptom = Symptom.BrokenAccounts };
     private static readonly RingReport Three = new() { Nodes = [Serving("n1"), Serving("n2"), Serving("n3")] };
 
     private readonly RestartRule _rule = new("n2");
@@ -36,7 +36,7 @@ public sealed class RestartRuleTests
     [Fact]
     public void An_answer_or_a_new_process_begins_the_wait_again_and_a_pause_of_the_machine_counts_as_one_look()
     {
-        ProgramLook[][] interruptions =
+        ProgramSample[][] interruptions =
         [
             [],
             [SilentServer with { Process = "second" }],
@@ -44,7 +44,7 @@ public sealed class RestartRuleTests
         ];
         foreach (var interruption in interruptions)
         {
-            for (var look = 1; look < RestartRule.Looks; look++)
+            for (var sample = 1; sample < RestartRule.Samples; sample++)
             {
                 _now += TimeSpan.FromHours(1);
                 Assert.Null(Step([SilentServer], new() { Ring = Three }));
@@ -61,16 +61,19 @@ public sealed class RestartRuleTests
     [InlineData(Excuse.Debugged)]
     public void A_program_that_has_an_excuse_at_every_second_look_is_not_restarted(Excuse excuse)
     {
-        for (var look = 0; look < 1000; look++)
-            Assert.Null(Step([SilentServer with { Excuse = look % 2 == 0 ? excuse : Excuse.None }], new() { Ring = Three }));
+        for (var sample = 0; sample < 1000; sample++)
+            Assert.Null(Step([SilentServer with { Excuse = sample % 2 == 0 ? excuse : Excuse.None }], new() { Ring = Three }));
     }
 
     [Fact]
     public void No_program_is_restarted_for_being_busy_however_long_that_lasts()
     {
-        ProgramLook[] looks = [.. Enum.GetValues<NodeProgram>().Select(one => new ProgramLook(one, $"{one}", Symptom.Silent, Excuse.Busy))];
+        ProgramSample[] samples =
+        [
+            .. Enum.GetValues<NodeProgram>().Select(one => new ProgramSample(one, $"{one}", Symptom.Silent, Excuse.Busy)),
+        ];
         while (_now < DateTimeOffset.UnixEpoch.AddDays(1))
-            Assert.Null(Step(looks, new() { Ring = Three }));
+            Assert.Null(Step(samples, new() { Ring = Three }));
     }
 
     [Fact]
@@ -110,11 +113,11 @@ public sealed class RestartRuleTests
         ];
         foreach (var program in Enum.GetValues<NodeProgram>())
         {
-            var look = new ProgramLook(program, $"{program}", Symptom.Silent);
+            var sample = new ProgramSample(program, $"{program}", Symptom.Silent);
             foreach (var (situation, reason) in holds)
-                Assert.Contains(reason, Until(look, situation)!.Hold, StringComparison.Ordinal);
+                Assert.Contains(reason, Until(sample, situation)!.Hold, StringComparison.Ordinal);
             var ended = _now;
-            Assert.Null(Until(look, calm)!.Hold);
+            Assert.Null(Until(sample, calm)!.Hold);
             Assert.Equal(TimeSpan.FromMinutes(1), _now - ended);
         }
     }
@@ -157,15 +160,15 @@ public sealed class RestartRuleTests
         };
 
     /// <summary>Like the watcher, it has the ring only if the rule has asked for it.</summary>
-    private RestartVerdict? Step(ProgramLook[] looks, NodeSituation situation)
+    private RestartVerdict? Step(ProgramSample[] samples, NodeSituation situation)
     {
         _now += Interval;
-        var verdict = _rule.Step(_now, Interval, looks, _rule.NeedsRing ? situation : situation with { Ring = null }, _earlier);
+        var verdict = _rule.Step(_now, Interval, samples, _rule.NeedsRing ? situation : situation with { Ring = null }, _earlier);
         if (verdict is { Hold: null })
             _earlier.Add(verdict.Restart);
         return verdict;
     }
 
-    private RestartVerdict? Until(ProgramLook look, NodeSituation situation) =>
-        Enumerable.Range(0, 200).Select(_ => Step([look], situation)).FirstOrDefault(verdict => verdict is not null);
+    private RestartVerdict? Until(ProgramSample sample, NodeSituation situation) =>
+        Enumerable.Range(0, 200).Select(_ => Step([sample], situation)).FirstOrDefault(verdict => verdict is not null);
 }

@@ -90,7 +90,7 @@ internal static class ConvergenceEndpoints
             removals.Watch(report.Rows ?? []);
             return new SkippedRowsTaken(true);
         });
-        v1.MapPost("/rows/look", (RowReader look, NodeSettings settings, LookRequest request, CancellationToken cancel) =>
+        v1.MapPost("/rows/look", (RowReader look, NodeSettings settings, SeenRowsRequest request, CancellationToken cancel) =>
             JudgedAsync(() =>
                 look.LookAsync(
                     request.Table,
@@ -213,7 +213,7 @@ internal static class ConvergenceEndpoints
 
     internal sealed record RangeRequest(string Table, string First, string Last);
 
-    internal sealed record LookRequest(string Table, string[]? Keys, string Position, int WaitMilliseconds);
+    internal sealed record SeenRowsRequest(string Table, string[]? Keys, string Position, int WaitMilliseconds);
 
     /// <param name="Taken">Always true.</param>
     internal sealed record SkippedRowsTaken(bool Taken);

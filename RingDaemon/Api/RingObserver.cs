@@ -51,22 +51,22 @@ public sealed class RingObserver(
 
     private async Task<RingReport> StatusAsync(bool alone, TimeSpan convergeTimeout, CancellationToken cancel)
     {
-        var looking = balancer.LookAsync(cancel);
+        var sampling = balancer.LookAsync(cancel);
         var report = membership.Current.Find(settings.Name) is null
             ? await FromOutsideAsync(alone, cancel)
-            : await FromInsideAsync(looking, convergeTimeout, cancel);
-        var look = await looking;
+            : await FromInsideAsync(sampling, convergeTimeout, cancel);
+        var sample = await sampling;
         var kind = Words.Find<LoadBalancerKind>(settings.LoadBalancer.Kind) ?? LoadBalancerKind.Unknown;
         var isOneCopy = settings.Posts.Acknowledge == Acknowledgement.Zone && report.ByZone().Count < 2;
         return (
             report with
             {
-                LoadBalancer = new(kind, look.Fault is null) { Stale = look.IsStale },
+                LoadBalancer = new(kind, sample.Fault is null) { Stale = sample.IsStale },
                 Acknowledge = isOneCopy ? Acknowledgement.One : settings.Posts.Acknowledge,
                 Commands = commands.Form,
-                Warnings = [.. report.Warnings, .. look.Warnings, .. ForeignDataWarnings.Of(report.Nodes)],
+                Warnings = [.. report.Warnings, .. sample.Warnings, .. ForeignDataWarnings.Of(report.Nodes)],
             }
-        ).Judged(look.Fault, commands, settings.LoadBalancer.PerNode ? settings.Name : null);
+        ).Judged(sample.Fault, commands, settings.LoadBalancer.PerNode ? settings.Name : null);
     }
 
     /// <summary>Asks another member for its report. Null if it is unknown or does not answer.</summary>
@@ -91,7 +91,7 @@ public sealed class RingObserver(
         };
     }
 
-    private async Task<RingReport> FromInsideAsync(Task<LoadBalancerLook> looking, TimeSpan convergeTimeout, CancellationToken cancel)
+    private async Task<RingReport> FromInsideAsync(Task<LoadBalancerSample> sampling, TimeSpan convergeTimeout, CancellationToken cancel)
     {
         var started = time.GetTimestamp();
         var view = membership.Current;
@@ -125,7 +125,7 @@ public sealed class RingObserver(
         // All members can have executed all transactions and still have different rows, if somebody changed a row by hand.
         converged &= DifferingRows.Of(answers.Values.Select(a => (a.Name, a.Compared))) is null;
         var outlooks = retention.Outlooks.ToDictionary(o => o.Name, StringComparer.Ordinal);
-        var report = RingStatus.Of(Board, view, order, answers, (await looking).Backends, converged).WithSilent(await silent);
+        var report = RingStatus.Of(Board, view, order, answers, (await sampling).Backends, converged).WithSilent(await silent);
         report = report with
         {
             DnsName = dns.Settings?.Name,

@@ -5,7 +5,7 @@ namespace Connect.RingDaemon.LoadBalancing;
 /// <summary>The result of a check of the load balancer.</summary>
 /// <param name="Fault">Why people cannot reach the boards through it; null if they can, or if there is no load balancer.</param>
 /// <param name="Backends">The nodes that it knows.</param>
-public sealed record LoadBalancerLook(string? Fault, IReadOnlyList<Backend> Backends)
+public sealed record LoadBalancerSample(string? Fault, IReadOnlyList<Backend> Backends)
 {
     /// <summary>The load balancer's API does not answer, so <see cref="Backends"/> is the last known state.</summary>
     public bool IsStale { get; init; }
@@ -26,7 +26,7 @@ public sealed class LoadBalancerProbe(
     Func<string?> startFailure,
     HttpClient http,
     TimeProvider time,
-    Func<Task<LoadBalancerLook>>? otherCheck = null
+    Func<Task<LoadBalancerSample>>? otherCheck = null
 )
 {
     /// <summary>HAProxy answers this path itself (<c>monitor-uri</c>), so a slow board does not look like a failed load balancer.</summary>
@@ -40,28 +40,28 @@ public sealed class LoadBalancerProbe(
     private static readonly TimeSpan CacheTime = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
-    private Task<LoadBalancerLook>? _look;
+    private Task<LoadBalancerSample>? _sample;
     private long _endedAt;
 
     /// <summary>Returns the current check, the result of a recent one, or starts a new one.</summary>
-    public Task<LoadBalancerLook> LookAsync(CancellationToken cancel)
+    public Task<LoadBalancerSample> LookAsync(CancellationToken cancel)
     {
         lock (_gate)
         {
-            if (_look is null || (_look.IsCompleted && time.GetElapsedTime(Volatile.Read(ref _endedAt)) > CacheTime))
-                _look = LookNowAsync();
-            return _look.WaitAsync(cancel);
+            if (_sample is null || (_sample.IsCompleted && time.GetElapsedTime(Volatile.Read(ref _endedAt)) > CacheTime))
+                _sample = LookNowAsync();
+            return _sample.WaitAsync(cancel);
         }
     }
 
-    private async Task<LoadBalancerLook> LookNowAsync()
+    private async Task<LoadBalancerSample> LookNowAsync()
     {
-        var look = await (otherCheck ?? CheckAsync)();
+        var sample = await (otherCheck ?? CheckAsync)();
         Volatile.Write(ref _endedAt, time.GetTimestamp());
-        return look;
+        return sample;
     }
 
-    private async Task<LoadBalancerLook> CheckAsync()
+    private async Task<LoadBalancerSample> CheckAsync()
     {
         var address = AddressFaultAsync();
         var (fault, backends) = await StatesAsync();

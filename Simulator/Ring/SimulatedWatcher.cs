@@ -48,7 +48,7 @@ internal sealed class SimulatedWatcher(SimulatedDaemon node, SimulatedRing ring)
             IsCopying = node.State is not { Copy.Current: null, Resync.Current: null, Server.Current: not null },
             Ring = _rule.NeedsRing && node.Power == Power.On ? Status() : null,
         };
-        if (_rule.Step(ring.World.WallClock, Interval, Looks(), situation, _earlier) is not (var restart, null))
+        if (_rule.Step(ring.World.WallClock, Interval, Samples(), situation, _earlier) is not (var restart, null))
             return;
         _earlier.Add(restart);
         ring.Note($"{node.Name}: {(restart.GaveUp ? "gives up" : "restarts")} its {restart.Name()}: {restart.Reason()}");
@@ -71,7 +71,7 @@ internal sealed class SimulatedWatcher(SimulatedDaemon node, SimulatedRing ring)
     }
 
     /// <summary>Only a daemon that answers says what is wrong with its server.</summary>
-    private ProgramLook[] Looks() =>
+    private ProgramSample[] Samples() =>
         (node.Power, node.Server.Power) switch
         {
             (Power.Paused, _) => [new(NodeProgram.Daemon, $"daemon {_daemonRestarts}", Symptom.Silent)],

@@ -48,7 +48,7 @@ public sealed class ChangeFeed : IDisposable
     private long _begun;
 
     /// <summary>The last <see cref="LookAsync"/> whose rows were read.</summary>
-    private volatile Look _look = new(0, null);
+    private volatile PositionSample _sample = new(0, null);
 
     public ChangeFeed(
         BoardDatabase database,
@@ -120,7 +120,7 @@ public sealed class ChangeFeed : IDisposable
     {
         get
         {
-            var (looked, last) = (_look.Began, _last);
+            var (looked, last) = (_sample.Began, _last);
             var isLate = Stopwatch.GetElapsedTime(Math.Max(looked, last.Began)) >= Lag;
             return isLate || last.Own < Own.Now || !IsRecent || _database.Rows != Rows ? null : last.Number;
         }
@@ -216,12 +216,12 @@ public sealed class ChangeFeed : IDisposable
     public async Task LookAsync(bool full, CancellationToken cancel)
     {
         _database.GoFirst();
-        var look = new Look(Stopwatch.GetTimestamp(), await _queries.LogPositionAsync(cancel));
+        var sample = new PositionSample(Stopwatch.GetTimestamp(), await _queries.LogPositionAsync(cancel));
         if (full)
             await StepAsync(cancel);
-        else if (look.Position != _look.Position || !HasOwnRows || _database.Rows != Rows)
+        else if (sample.Position != _sample.Position || !HasOwnRows || _database.Rows != Rows)
             await LatestAsync(cancel);
-        _look = look;
+        _sample = sample;
     }
 
     internal void AddOwn(IEnumerable<NewRow> rows)
@@ -325,5 +325,5 @@ public sealed class ChangeFeed : IDisposable
     /// <summary>A step, with what was known before it read rows.</summary>
     private sealed record Step(long Number, long Began, long Own, string? Position);
 
-    private sealed record Look(long Began, string? Position);
+    private sealed record PositionSample(long Began, string? Position);
 }

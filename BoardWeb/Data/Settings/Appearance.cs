@@ -59,8 +59,8 @@ public sealed record Appearance(BoardLogo? LightLogo, BoardLogo? DarkLogo, bool 
         )
         {
             OwnIcon = BoardLogo.IconOf(state),
-            Header = BoardColor.OfStored(state.Text(LookKinds.Header)),
-            Ground = BoardColor.OfStored(state.Text(LookKinds.Ground)),
+            Header = BoardColor.OfStored(state.Text(ThemeKinds.Header)),
+            Ground = BoardColor.OfStored(state.Text(ThemeKinds.Ground)),
             Front = FrontSettings.Of(state),
             Greeting = Guid.TryParse(state.Text(NewcomerKinds.Greeting), out var greeting) ? greeting : null,
             AsksForConsent = state.Is(NewcomerKinds.Terms),

@@ -16,10 +16,10 @@ public sealed record FrontSettings(string? View, SequenceKey<string> Boxes, Guid
 
     public static FrontSettings Of(SubjectState state) =>
         new(
-            state.Text(LookKinds.Front),
-            new(state.Text(LookKinds.Boxes)?.Split(' ') ?? []),
-            Guid.TryParse(state.Text(LookKinds.SideText), out var text) ? text : null,
-            BoardBanner.Of(state.Text(LookKinds.BannerPicture), state.Text(LookKinds.BannerTitle), state.Text(LookKinds.BannerLine))
+            state.Text(ThemeKinds.Front),
+            new(state.Text(ThemeKinds.Boxes)?.Split(' ') ?? []),
+            Guid.TryParse(state.Text(ThemeKinds.SideText), out var text) ? text : null,
+            BoardBanner.Of(state.Text(ThemeKinds.BannerPicture), state.Text(ThemeKinds.BannerTitle), state.Text(ThemeKinds.BannerLine))
         );
 }
 
@@ -43,5 +43,5 @@ public sealed record BoardBanner(string Picture, string Title, string Line)
         return $"{address}{title}{line}".Length == 0 ? null : new(address, title ?? "", line ?? "");
     }
 
-    public bool IsClosedBy(SubjectState account) => account.Text(LookKinds.BannerClosed) == Version;
+    public bool IsClosedBy(SubjectState account) => account.Text(ThemeKinds.BannerClosed) == Version;
 }

@@ -22,7 +22,7 @@ internal sealed class Coauthors(
     FileReader files,
     NewMembers members,
     BoardDatabase database,
-    EditTurns turns,
+    EditLocks locks,
     ReplacedEdits replaced
 ) : ICoauthors
 {
@@ -53,7 +53,7 @@ internal sealed class Coauthors(
     public Task<Refusal?> CountAsync(ClaimsPrincipal user, CancellationToken cancel) => members.CountAsync(user, "body", cancel);
 
     public async Task<PostingResult> InTurnAsync(PostView post, Func<bool, Task<PostingResult>> edit, CancellationToken cancel) =>
-        await turns.RunAsync(post.Id, SharingDirectory.Shares(await sharing.DecisionOnAsync(post, cancel)), edit, cancel);
+        await locks.RunAsync(post.Id, SharingDirectory.Shares(await sharing.DecisionOnAsync(post, cancel)), edit, cancel);
 
     public async Task TellOverruledAsync(PostView post, Guid editor, Guid began, Guid shown, string text, CancellationToken cancel)
     {

@@ -19,7 +19,7 @@ internal sealed class SharedPostsFeature : Feature
         services.AddProjection<SharingDirectory>().AddProjection<SharedPostChecks>().AddJobs<SharedPostWatch>();
         services.AddSingleton<ISharedPosts>(p => p.GetRequiredService<SharingDirectory>());
         services.AddSingleton<ICoauthors, Coauthors>().AddSingleton<IPostPart, SharingMarks>().AddSingleton<SharingWriter>();
-        services.AddSingleton<EditTurns>().AddSingleton<WithdrawnEdits>().AddSingleton<LateTicks>().AddSingleton(ReplacedEdits.Notice);
+        services.AddSingleton<EditLocks>().AddSingleton<WithdrawnEdits>().AddSingleton<LateTicks>().AddSingleton(ReplacedEdits.Notice);
         services.AddSingleton<ReplacedEdits>().AddSingleton<INoticeDetails>(p => p.GetRequiredService<ReplacedEdits>());
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/SharedPosts/_Sharing.cshtml"));
         services.AddSingleton(p => new FeatureEvent("post.shared", CoreTables.Decision, "subject_id", () => T["Hook.PostShared"])

@@ -17,7 +17,7 @@ namespace Connect.BoardWeb.Features.SlowMode;
 public sealed class SlowPace(BoardDatabase database, RowDates dates, TimeProvider time) : IReplyPace
 {
     /// <summary>The replies that are being saved. Each ends within the deadline of a write.</summary>
-    private readonly ConcurrentDictionary<(Guid Topic, Guid? Author), Task> _turns = new();
+    private readonly ConcurrentDictionary<(Guid Topic, Guid? Author), Task> _locks = new();
 
     /// <summary>The time between two posts of a person; 0 if the topic is not in slow mode.</summary>
     public static int SecondsOf(TopicView topic) => TopicKinds.SecondsIn(topic.State.Text(TopicKinds.SlowMode));
@@ -39,37 +39,37 @@ public sealed class SlowPace(BoardDatabase database, RowDates dates, TimeProvide
         return ages.Select(age => (int)Math.Clamp(Math.Ceiling(seconds - age.TotalSeconds), 0, seconds)).DefaultIfEmpty().Max();
     }
 
-    public async ValueTask<ReplyTurn> TakeTurnAsync(ClaimsPrincipal user, TopicView topic, CancellationToken cancel)
+    public async ValueTask<ReplyLock> LockAsync(ClaimsPrincipal user, TopicView topic, CancellationToken cancel)
     {
         if (!Applies(user, topic))
             return default;
-        var turn = await QueueAsync((topic.Id, Identity.AccountOf(user)), cancel);
+        var replyLock = await QueueAsync((topic.Id, Identity.AccountOf(user)), cancel);
         try
         {
             if (await WaitAsync(user, topic, cancel) is not (> 0 and var wait))
-                return turn;
+                return replyLock;
             var why = T["SlowMode.Wait", InWords(wait)];
-            return turn with { Refusal = new(StatusCodes.Status429TooManyRequests, [("body", why)], TimeSpan.FromSeconds(wait)) };
+            return replyLock with { Refusal = new(StatusCodes.Status429TooManyRequests, [("body", why)], TimeSpan.FromSeconds(wait)) };
         }
         catch
         {
-            turn.Dispose();
+            replyLock.Dispose();
             throw;
         }
     }
 
     private static bool Applies(ClaimsPrincipal user, TopicView topic) => SecondsOf(topic) > 0 && !user.May(TopicKinds.SlowDown, topic);
 
-    private async Task<ReplyTurn> QueueAsync((Guid, Guid?) key, CancellationToken cancel)
+    private async Task<ReplyLock> QueueAsync((Guid, Guid?) key, CancellationToken cancel)
     {
         var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        while (_turns.GetOrAdd(key, own.Task) is var running && running != own.Task)
+        while (_locks.GetOrAdd(key, own.Task) is var running && running != own.Task)
             await running.WaitAsync(cancel);
         return new(null, End);
 
         void End()
         {
-            _turns.TryRemove(key, out _);
+            _locks.TryRemove(key, out _);
             own.SetResult();
         }
     }

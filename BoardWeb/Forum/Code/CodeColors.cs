@@ -34,10 +34,10 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
 
     private static readonly string[] FormulaStyles = ["/css/temml.min.css", "/css/formulas.css"];
 
-    /// <summary>The look of each block, by the digest of a post. So only the text itself finds it, and an erased one never does.</summary>
-    private readonly Cache<string, Look[]> _known = new(MaxBytes)
+    /// <summary>The rendered blocks, by the digest of a post. So only the text itself finds it, and an erased one never does.</summary>
+    private readonly Cache<string, RenderedBlock[]> _known = new(MaxBytes)
     {
-        SizeOf = blocks => 300 + blocks.Sum(look => 60 + (16 * (look.Parts?.Capacity ?? 0)) + (2 * (look.Formula?.Length ?? 0))),
+        SizeOf = blocks => 300 + blocks.Sum(one => 60 + (16 * (one.Parts?.Capacity ?? 0)) + (2 * (one.Formula?.Length ?? 0))),
     };
     private readonly LeakyBuckets<Use> _seconds = new(Budget.TotalSeconds, BudgetPeriod, time);
     private readonly TimeLimit _limit = new(time);
@@ -88,7 +88,7 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
                 {
                     if (_seconds.WaitFor(use, 0) is not null)
                         return null;
-                    _known.Put(key, parts = LooksOf(blocks, use));
+                    _known.Put(key, parts = RenderBlocks(blocks, use));
                 }
             }
             finally
@@ -97,7 +97,7 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
             }
         }
         var (colored, at) = (new StringBuilder(2 * html.Length), 0);
-        var firstFormula = Array.FindIndex(parts, look => look.Formula is not null);
+        var firstFormula = Array.FindIndex(parts, one => one.Formula is not null);
         foreach (var (i, (block, (found, formula))) in blocks.Zip(parts).Index())
         {
             if (formula is not null)
@@ -126,7 +126,7 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
         return formula.Insert(formula.IndexOf('>') + 1, string.Concat(links));
     }
 
-    private Look[] LooksOf(MatchCollection blocks, Use use)
+    private RenderedBlock[] RenderBlocks(MatchCollection blocks, Use use)
     {
         var formulas = blocks.Index().Where(block => IsFormula(block.Item)).ToList();
         _limit.Began = null;
@@ -135,12 +135,12 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
         if (formulas.Count > 0)
             _formulas ??= new(Deadline, _limit);
         var began = _limit.Began = time.GetTimestamp();
-        var looks = Array.ConvertAll(Split(blocks), parts => new Look(parts, null));
+        var rendered = Array.ConvertAll(Split(blocks), parts => new RenderedBlock(parts, null));
         var made = _formulas?.Of(formulas.Select(block => (TextOf(block.Item), block.Item.Groups["pre"].Success))) ?? [];
         foreach (var (block, formula) in formulas.Zip(made))
-            looks[block.Index] = new(null, formula);
+            rendered[block.Index] = new(null, formula);
         _seconds.Add(use, time.GetElapsedTime(began.Value).TotalSeconds);
-        return looks;
+        return rendered;
     }
 
     /// <returns>Null for each block that gets no colors.</returns>
@@ -191,7 +191,7 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
     private static partial Regex Block();
 
     /// <summary>The parts of code, or the HTML of a formula. Both are null if the block stays as it is.</summary>
-    private readonly record struct Look(List<CodePart>? Parts, string? Formula);
+    private readonly record struct RenderedBlock(List<CodePart>? Parts, string? Formula);
 
     private sealed class TimeLimit(TimeProvider time) : Constraint
     {

@@ -53,7 +53,7 @@ public sealed class AlertPings(
     {
         try
         {
-            return await daemon.RingAsync(cancel) is { Healthy: true } report && AlertTurn.FindSender(report) == settings.Name;
+            return await daemon.RingAsync(cancel) is { Healthy: true } report && AlertSlot.FindSender(report) == settings.Name;
         }
         catch (RingDaemonException)
         {

@@ -18,7 +18,7 @@ public sealed class AlertPolicy(string node, TimeSpan delay, TimeSpan settle, Se
     /// <summary>A problem is forgotten when it was absent for so many delays: about two hours by default.</summary>
     private const int Remembered = 128;
 
-    private readonly AlertTurn _turn = new(node, delay, settle);
+    private readonly AlertSlot _slot = new(node, delay, settle);
     private readonly Dictionary<FindingKey, FindingHistory> _seen = [];
 
     /// <summary>Processes a report. Returns the alert that this node must send now, or null.</summary>
@@ -26,18 +26,18 @@ public sealed class AlertPolicy(string node, TimeSpan delay, TimeSpan settle, Se
     /// <param name="elapsed">The time since the previous report; zero if the previous request failed.</param>
     public Alert? Step(RingReport report, TimeSpan elapsed, DateTimeOffset now)
     {
-        _turn.Record(report, elapsed);
+        _slot.Record(report, elapsed);
         var told = sent.Lasting(Severity.Problem);
         Record(report.Problems.ToLookup(KeyOf), told, elapsed);
-        FindingKey[] lasting = [.. _seen.Where(s => _turn.IsSender && s.Value.IsPresent && s.Value.Lasted >= delay).Select(s => s.Key)];
+        FindingKey[] lasting = [.. _seen.Where(s => _slot.IsSender && s.Value.IsPresent && s.Value.Lasted >= delay).Select(s => s.Key)];
         FindingKey[] begun = [.. lasting.Except(told.Keys)];
         FindingKey[] resolved = [.. told.Values.Where(note => HasEnded(note, report, now)).Select(note => note.Key)];
         var isReminder = begun.Length == 0 && Array.Exists(lasting, key => told[key].IsOld(now));
-        if ((begun.Length + resolved.Length == 0 && !isReminder) || _turn.IsTooSoon)
+        if ((begun.Length + resolved.Length == 0 && !isReminder) || _slot.IsTooSoon)
             return null;
-        _turn.Sent();
+        _slot.Sent();
         begun = isReminder ? lasting : begun;
-        FindingKey[] continuing = [.. told.Keys.Where(key => _turn.IsSender || told[key].Sender == node).Except([.. begun, .. resolved])];
+        FindingKey[] continuing = [.. told.Keys.Where(key => _slot.IsSender || told[key].Sender == node).Except([.. begun, .. resolved])];
         foreach (var key in begun)
         {
             sent.Note(key, _seen[key].Findings[0].Problem, lasts: true, now);
@@ -67,8 +67,8 @@ public sealed class AlertPolicy(string node, TimeSpan delay, TimeSpan settle, Se
         var history = _seen[note.Key];
         if (history.Absent < delay * (FindingHistory.ShortGap << Math.Min(history.Endings, MaxDoublings)))
             return false;
-        var isLeftOver = history.Absent >= delay * Remembered || !report.Nodes.Any(n => n.Name == note.Sender && AlertTurn.CanSend(n));
-        return note.Sender == node || (_turn.IsSender && isLeftOver && (!history.IsEndReported || note.IsOld(now)));
+        var isLeftOver = history.Absent >= delay * Remembered || !report.Nodes.Any(n => n.Name == note.Sender && AlertSlot.CanSend(n));
+        return note.Sender == node || (_slot.IsSender && isLeftOver && (!history.IsEndReported || note.IsOld(now)));
     }
 
     private void Record(ILookup<FindingKey, RingProblem> present, Dictionary<FindingKey, AlertNote> told, TimeSpan elapsed)

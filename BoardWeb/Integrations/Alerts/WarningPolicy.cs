@@ -19,7 +19,7 @@ public sealed class WarningPolicy(string node, TimeSpan delay, TimeSpan settle, 
     /// by default.</summary>
     private const int Remembered = 2880;
 
-    private readonly AlertTurn _turn = new(node, delay, settle);
+    private readonly AlertSlot _slot = new(node, delay, settle);
     private readonly Dictionary<FindingKey, FindingHistory> _seen = [];
 
     /// <inheritdoc cref="ProblemKind.Announced"/>
@@ -28,9 +28,9 @@ public sealed class WarningPolicy(string node, TimeSpan delay, TimeSpan settle, 
     /// <inheritdoc cref="AlertPolicy.Step"/>
     public Alert? Step(RingReport report, TimeSpan elapsed, DateTimeOffset now)
     {
-        _turn.Record(report, elapsed);
+        _slot.Record(report, elapsed);
         Record(report, elapsed);
-        if (!_turn.IsSender || _turn.IsTooSoon)
+        if (!_slot.IsSender || _slot.IsTooSoon)
             return null;
         foreach (var key in sent.Lasting(Severity.Warning).Keys.Where(HasEnded))
             sent.Note(key, key.Kind, lasts: false, now);
@@ -40,7 +40,7 @@ public sealed class WarningPolicy(string node, TimeSpan delay, TimeSpan settle, 
         FindingKey[] continuing = [.. lasting.Except(begun).Where(key => !IsAnnounced(key))];
         if (begun.Length == 0 && !Array.Exists(continuing, key => told[key].IsOld(now)))
             return null;
-        _turn.Sent();
+        _slot.Sent();
         // The email names all of them, so they share the next reminder.
         foreach (var key in begun.Concat(continuing))
             sent.Note(key, key.Kind, lasts: true, now);

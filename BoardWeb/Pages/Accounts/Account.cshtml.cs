@@ -82,9 +82,9 @@ public sealed class AccountModel(
     public async Task<IActionResult> OnPostShownAsync(bool? shown, CancellationToken cancel) =>
         shown is { } choice ? Written("/account#shown", await visibility.ChooseAsync(Me!.Value, choice, cancel)) : BadRequest();
 
-    public async Task<IActionResult> OnPostBannerAsync(bool shown, [FromServices] LookEditing look, CancellationToken cancel)
+    public async Task<IActionResult> OnPostBannerAsync(bool shown, [FromServices] ThemeEditing theme, CancellationToken cancel)
     {
-        var outcome = await look.ShowBannerAsync(User, shown, cancel);
+        var outcome = await theme.ShowBannerAsync(User, shown, cancel);
         return !shown && outcome.Result is { } result ? Written("/", result, Confirmation.BannerHidden) : WrittenOrErrorPage("/", outcome);
     }
 

@@ -16,7 +16,7 @@ public sealed record TermsField(FreePage Page)
 
     /// <summary>Null unless the board asks for consent, and this user can read the terms.</summary>
     public static TermsField? Of(BoardSettings board, ClaimsPrincipal user) =>
-        board.Look.Terms is { } page && page.Readers <= ShownLook.ReaderOf(board, user) ? new(page) : null;
+        board.Look.Terms is { } page && page.Readers <= ShownTheme.ReaderOf(board, user) ? new(page) : null;
 
     public bool IsAcceptedBy(AccountView account) => Consents.VersionOf(account.State) == Page.Text;
 

@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Pages.Administration;
 public sealed class AppearanceModel(
     BoardSettingsReader settings,
     AppearanceEditing editing,
-    LookEditing look,
+    ThemeEditing theme,
     LogoStorage pictures,
     FrontViews views,
     IEnumerable<SideBox> boxes
@@ -34,31 +34,31 @@ public sealed class AppearanceModel(
     public bool? RefusedLogo { get; private set; }
 
     /// <summary>What the form and the preview show.</summary>
-    public LookDraft Draft { get; private set; } = null!;
+    public ThemeDraft Draft { get; private set; } = null!;
 
-    public LookDraft Saved { get; private set; } = null!;
+    public ThemeDraft Saved { get; private set; } = null!;
 
     public bool IsUnsaved { get; private set; }
 
     public void OnGet() { }
 
-    /// <summary>A new picture is stored at once, because the preview needs its address. It gets readers only when the look is saved.
+    /// <summary>A new picture is stored at once, because the preview needs its address. It gets readers only when the theme is saved.
     /// </summary>
     /// <param name="saves">False only shows the preview.</param>
     public async Task<IActionResult> OnPostLookAsync(IFormFile? banner, bool saves, CancellationToken cancel)
     {
-        Draft = LookForm.SentIn(Request, views, boxes, Saved);
+        Draft = ThemeForm.SentIn(Request, views, boxes, Saved);
         IsUnsaved = true;
         if (banner is not null)
         {
             var stored = await pictures.StoreBannerAsync(User, banner, cancel);
             if (stored.Fault is { } fault)
-                return Refused(Refusal.Invalid(nameof(LookDraft.Picture), fault));
+                return Refused(Refusal.Invalid(nameof(ThemeDraft.Picture), fault));
             Draft = Draft with { Picture = stored.Picture };
         }
         if (!saves)
-            return await look.CheckAsync(User, Draft, cancel) is { } refusal ? Refused(refusal) : Page();
-        var outcome = await look.SaveAsync(User, Draft, cancel);
+            return await theme.CheckAsync(User, Draft, cancel) is { } refusal ? Refused(refusal) : Page();
+        var outcome = await theme.SaveAsync(User, Draft, cancel);
         return outcome.Result is { } result ? Written(Here, result, Confirmation.SettingsSaved) : Refused(outcome.Refusal!);
     }
 
@@ -79,7 +79,7 @@ public sealed class AppearanceModel(
 
     protected override async Task<bool> FindAsync(CancellationToken cancel)
     {
-        Draft = Saved = await look.CurrentAsync(cancel);
+        Draft = Saved = await theme.CurrentAsync(cancel);
         return true;
     }
 }

@@ -7,7 +7,8 @@ using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
-/// <summary>All that the views of a topic read outside their gaps. Topics with equal values share a <see cref="PageFrame"/>.</summary>
+/// <summary>All that the views of a topic read outside their placeholders. Topics with equal values share a
+/// <see cref="PageFrame"/>.</summary>
 public sealed record TopicFrame
 {
     public TopicFrame(TopicModel model)

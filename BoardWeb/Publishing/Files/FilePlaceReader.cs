@@ -38,7 +38,7 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
         (d.subject_id = @owner AND d.property = '{DecisionProperty.Avatar}'
           OR d.subject_id = @board AND d.property IN ('{DecisionProperty.BoardLogo}', '{DecisionProperty.BoardWelcome}',
             '{DecisionProperty.BoardDarkLogo}', '{DecisionProperty.BoardSvg}', '{DecisionProperty.BoardDarkSvg}',
-            '{Node.Decisions.AppearanceKinds.Icon}', '{Node.Decisions.LookKinds.BannerPicture}'))
+            '{Node.Decisions.AppearanceKinds.Icon}', '{Node.Decisions.ThemeKinds.BannerPicture}'))
         """;
 
     private static readonly string IsOfBoard = $"""

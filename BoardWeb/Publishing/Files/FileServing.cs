@@ -156,7 +156,7 @@ public sealed class FileServing(ContentStores stores, VisibleFiles visible, File
     {
         using var late = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         late.CancelAfter(MaxDuration + TimeSpan.FromSeconds((until - from) / MinRate));
-        QueryTurn turn = () => shares.EnterAsync(SharedResource.Pages, context);
+        QuerySlot slot = () => shares.EnterAsync(SharedResource.Pages, context);
         try
         {
             var (routes, at) = (Mp4Routes.Of(type, content.Size, BytesAsync), from);
@@ -176,8 +176,8 @@ public sealed class FileServing(ContentStores stores, VisibleFiles visible, File
 
         IAsyncEnumerable<ReadOnlyMemory<byte>> BlocksAsync(long start, long end) =>
             cache.IsOn && content.Size <= MaxCachedBytes
-                ? ThroughCacheAsync(content, start, end, turn, late.Token)
-                : stores.ReadAsync(content.Id, start, end, turn, late.Token);
+                ? ThroughCacheAsync(content, start, end, slot, late.Token)
+                : stores.ReadAsync(content.Id, start, end, slot, late.Token);
 
         Task<byte[]> BytesAsync(long start, int length) => ContentStores.JoinAsync(BlocksAsync(start, start + length), length);
     }
@@ -186,7 +186,7 @@ public sealed class FileServing(ContentStores stores, VisibleFiles visible, File
         Content content,
         long from,
         long until,
-        QueryTurn turn,
+        QuerySlot slot,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
@@ -194,7 +194,7 @@ public sealed class FileServing(ContentStores stores, VisibleFiles visible, File
         {
             var (key, length) = (CacheKeyOf(content, start), (int)Math.Min(ItemBytes, content.Size - start));
             if (await cache.FindAsync(key, length) is not { } item)
-                cache.Add(key, item = await stores.BytesAsync(content.Id, start, length, turn, cancel));
+                cache.Add(key, item = await stores.BytesAsync(content.Id, start, length, slot, cancel));
             yield return item.AsMemory((int)Math.Max(from - start, 0)..(int)Math.Min(until - start, length));
         }
     }

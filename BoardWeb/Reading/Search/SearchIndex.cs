@@ -19,7 +19,7 @@ public sealed class SearchIndex : IDisposable
     /// <summary>How many of the first posts of a topic can have its title by mistake.</summary>
     private const int MaxOpening = 16;
 
-    private readonly SearchTurns _searches = new(TimeProvider.System);
+    private readonly SearchSlots _searches = new(TimeProvider.System);
 
     /// <summary>A post waits for a count of its author's posts, so counts do not wait for searches.</summary>
     private readonly SemaphoreSlim _counts = new(1, 1);
@@ -163,7 +163,7 @@ public sealed class SearchIndex : IDisposable
         await _counts.WaitAsync(cancel);
         try
         {
-            return await SearchTurns.OnOwnThreadAsync(() => Read(Count, cancel), cancel);
+            return await SearchSlots.OnOwnThreadAsync(() => Read(Count, cancel), cancel);
         }
         finally
         {

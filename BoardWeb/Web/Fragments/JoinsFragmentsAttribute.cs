@@ -50,17 +50,17 @@ public sealed class JoinsFragmentsAttribute : Attribute, IAsyncResultFilter
     private static async Task<PageFrame?> RenderAsync(HttpContext http, ResultExecutionDelegate next, PageShape shape)
     {
         using var html = new PageBuffer();
-        var (client, gaps) = (http.Response.Body, new GapList());
-        http.Features.Set(gaps);
+        var (client, placeholders) = (http.Response.Body, new PlaceholderList());
+        http.Features.Set(placeholders);
         http.Response.Body = html;
         try
         {
-            return await next() is { Exception: null, Canceled: false } ? new(html.Written.Span, gaps, shape.Own) : null;
+            return await next() is { Exception: null, Canceled: false } ? new(html.Written.Span, placeholders, shape.Own) : null;
         }
         finally
         {
             http.Response.Body = client;
-            http.Features.Set<GapList>(null);
+            http.Features.Set<PlaceholderList>(null);
         }
     }
 

@@ -8,7 +8,7 @@ public sealed class PageFrames(TimeProvider time)
     /// <summary>12 MiB: about 500 frames.</summary>
     private const int MaxBytes = 12 << 20;
 
-    /// <summary>The approximate size of a key and of the gaps.</summary>
+    /// <summary>The approximate size of a key and of the placeholders.</summary>
     private const int EntryBytes = 12 << 10;
 
     /// <summary>The addresses of scripts and styles are in no key, and change with their files.</summary>

@@ -1,12 +1,12 @@
 namespace Connect.BoardWeb.Web.Overload;
 
 /// <summary>
-/// A few turns, and the requests that wait for one. A few clients can wait long, so that a slow moment refuses nobody. A crowd gets a short
+/// A few slots, and the requests that wait for one. A few clients can wait long, so that a slow moment refuses nobody. A crowd gets a short
 /// queue, because it would never end. Thread-safe.
 /// </summary>
-/// <param name="turns">How many requests can have a turn now; at least 1.</param>
+/// <param name="slots">How many requests can have a slot now; at least 1.</param>
 /// <param name="crowd">More waiting clients than this are a crowd.</param>
-public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
+public sealed class Room(Func<int> slots, int crowd, TimeProvider time)
 {
     /// <summary>The connections of a node that are not for live streams, and the part of one client.</summary>
     public const int MaxWaiting = 5000,
@@ -20,8 +20,8 @@ public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
 
     public static readonly TimeSpan MaxWaitInCrowd = TimeSpan.FromSeconds(1);
 
-    /// <summary>A slower request waits for something else than a processor, like its client. It goes on without a turn.</summary>
-    public static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(1);
+    /// <summary>A slower request waits for something else than a processor, like its client. It goes on without a slot.</summary>
+    public static readonly TimeSpan LongestSlot = TimeSpan.FromSeconds(1);
 
     /// <summary>HAProxy keeps refused guests away for so long, and the queue is short meanwhile.</summary>
     private static readonly TimeSpan CrowdLasts = TimeSpan.FromSeconds(5);
@@ -33,7 +33,7 @@ public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
     private readonly FairQueue<Waiter> _first = new(),
         _last = new();
 
-    /// <summary>When each turn began, the oldest first.</summary>
+    /// <summary>When each slot began, the oldest first.</summary>
     private readonly LinkedList<long> _running = [];
     private ITimer? _deadlines;
     private long? _overflowed;
@@ -63,8 +63,8 @@ public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
             return _first.CountOf(client);
     }
 
-    /// <summary>Waits for a turn, which lasts until it is disposed.</summary>
-    /// <param name="givesWay">It gets only turns that nobody else waits for.</param>
+    /// <summary>Waits for a slot, which lasts until it is disposed.</summary>
+    /// <param name="givesWay">It gets only slots that nobody else waits for.</param>
     /// <returns>Null if the request is refused.</returns>
     public ValueTask<IDisposable?> EnterAsync(string client, bool givesWay, CancellationToken cancel)
     {
@@ -72,7 +72,7 @@ public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
         FairQueue<Waiter>.Entry entry;
         lock (_gate)
         {
-            if (Waiting == 0 && _running.Count < turns())
+            if (Waiting == 0 && _running.Count < slots())
                 return new(Begin());
             if (IsFull(client, givesWay))
                 return new(result: null);
@@ -108,20 +108,20 @@ public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
         return await entry.Item.Task;
     }
 
-    private Turn Begin() => new(this, _running.AddLast(time.GetTimestamp()));
+    private Slot Begin() => new(this, _running.AddLast(time.GetTimestamp()));
 
-    private void End(LinkedListNode<long> turn)
+    private void End(LinkedListNode<long> slot)
     {
         lock (_gate)
         {
-            turn.List?.Remove(turn);
-            GiveTurns();
+            slot.List?.Remove(slot);
+            GiveSlots();
         }
     }
 
-    private void GiveTurns()
+    private void GiveSlots()
     {
-        while (Waiting > 0 && _running.Count < turns())
+        while (Waiting > 0 && _running.Count < slots())
             (_first.Count > 0 ? _first : _last).Take().SetResult(Begin());
     }
 
@@ -129,9 +129,9 @@ public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
     {
         lock (_gate)
         {
-            while (_running.First is { } turn && time.GetElapsedTime(turn.Value) >= LongestTurn)
+            while (_running.First is { } slot && time.GetElapsedTime(slot.Value) >= LongestSlot)
                 _running.RemoveFirst();
-            GiveTurns();
+            GiveSlots();
             while (RefuseOldest(_first, IsCrowded ? MaxWaitInCrowd : MaxWait))
                 _overflowed = time.GetTimestamp();
             while (RefuseOldest(_last, HasCrowd || _last.Clients > RequestAdmission.Crowd ? MaxWaitInCrowd : MaxWait)) { }
@@ -156,7 +156,7 @@ public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
         public long Since => since;
     }
 
-    private sealed class Turn(Room room, LinkedListNode<long> began) : IDisposable
+    private sealed class Slot(Room room, LinkedListNode<long> began) : IDisposable
     {
         public void Dispose() => room.End(began);
     }

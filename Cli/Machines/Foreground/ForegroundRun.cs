@@ -12,7 +12,7 @@ namespace Connect.Cli.Machines;
 /// <param name="request">The options. They are applied at each start.</param>
 /// <param name="peers">Null if the node has no list of peers.</param>
 /// <param name="output">A writer that several threads can use.</param>
-internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextWriter output, RestartInTurn inTurn) : IRingProgress
+internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextWriter output, RestartUnderLease underLease) : IRingProgress
 {
     private static readonly TimeSpan RequestPause = TimeSpan.FromMilliseconds(250);
 
@@ -119,7 +119,7 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
             Doing($"Warning: {warning}");
         var duties = new NodeDuties(setup.Plan, this);
         var upkeep = new NodeUpkeep(this);
-        var watcher = new ProgramWatcher(output, inTurn);
+        var watcher = new ProgramWatcher(output, underLease);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         Task[] work =
         [

@@ -10,10 +10,10 @@ using Connect.RingDaemon.Ring;
 
 namespace Connect.Cli.Machines;
 
-/// <summary>Calls <paramref name="restart"/> when it is the turn of a node that may still serve, and it is drained. The token that it
-/// passes is cancelled when the turn is lost.</summary>
+/// <summary>Calls <paramref name="restart"/> when a node that may still serve has the lease, and is drained. The token that it
+/// passes is cancelled when the lease is lost.</summary>
 /// <returns>Why it was not called, or else its result.</returns>
-internal delegate Task<string?> RestartInTurn(
+internal delegate Task<string?> RestartUnderLease(
     RingConnection ring,
     string node,
     Func<CancellationToken, Task<string?>> restart,
@@ -24,7 +24,7 @@ internal delegate Task<string?> RestartInTurn(
 /// other programs, and /proc shows whether they have an excuse. It runs in <c>connect run</c>, and as <c>connect-watch.service</c>.
 /// systemd's own watchdog is not used: it cannot tell a hang from a paused machine or a waiting disk.</summary>
 /// <param name="output">A writer that several threads can use.</param>
-internal sealed class ProgramWatcher(TextWriter output, RestartInTurn inTurn)
+internal sealed class ProgramWatcher(TextWriter output, RestartUnderLease underLease)
 {
     /// <summary>The limits of the wait for the daemon, which is otherwise one interval.</summary>
     private static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1),
@@ -43,7 +43,7 @@ internal sealed class ProgramWatcher(TextWriter output, RestartInTurn inTurn)
     /// <param name="cancel">Ends it.</param>
     public async Task RunAsync(bool untilCalm, CancellationToken cancel)
     {
-        // After a failure, the looks before it do not count.
+        // After a failure, the samples before it do not count.
         _rule = null;
         while (true)
         {
@@ -63,26 +63,26 @@ internal sealed class ProgramWatcher(TextWriter output, RestartInTurn inTurn)
     /// <returns>Whether a program has a symptom.</returns>
     private async Task<bool> StepAsync(RestartRule rule, NodeSettings settings, TimeSpan interval, CancellationToken cancel)
     {
-        // The ring first, so that little time passes between the last look and a restart.
+        // The ring first, so that little time passes between the last sample and a restart.
         var ring = rule.NeedsRing ? await SituationReader.RingAsync(settings, _isDaemonSilent, cancel) : null;
-        var looks = await LookAsync(await SymptomsAsync(interval, cancel), cancel);
-        var situation = looks.Count > 0 ? SituationReader.Read(settings, _vitals, ring) : new();
+        var samples = await LookAsync(await SymptomsAsync(interval, cancel), cancel);
+        var situation = samples.Count > 0 ? SituationReader.Read(settings, _vitals, ring) : new();
         var earlier = WatcherFiles.ReadRestarts();
-        if (rule.Step(DateTimeOffset.UtcNow, interval, looks, situation, earlier) is (var restart, var hold))
+        if (rule.Step(DateTimeOffset.UtcNow, interval, samples, situation, earlier) is (var restart, var hold))
         {
             hold ??= await TryAsync(rule, settings, restart, earlier, cancel);
             if (hold is not null && hold != _lastHold)
                 Say(restart.Look.Program, $"The {restart.Name()} is not restarted, because {hold}. Its fault: {restart.Reason()}.");
             _lastHold = hold;
         }
-        _excused = looks
-            .Where(look => look.Excuse != Excuse.None)
-            .ToDictionary(look => look.Program, look => _excused.GetValueOrDefault(look.Program) + 1);
-        foreach (var look in looks.Where(look => _excused.GetValueOrDefault(look.Program) == RestartRule.Looks))
-            Say(look.Program, $"{ServiceProcesses.UnitOf(look.Program)} is silent, but not restarted. Its state: {look.Excuse}.");
-        if (looks.Count == 0)
+        _excused = samples
+            .Where(sample => sample.Excuse != Excuse.None)
+            .ToDictionary(sample => sample.Program, sample => _excused.GetValueOrDefault(sample.Program) + 1);
+        foreach (var sample in samples.Where(sample => _excused.GetValueOrDefault(sample.Program) == RestartRule.Samples))
+            Say(sample.Program, $"{ServiceProcesses.UnitOf(sample.Program)} is silent, but not restarted. Its state: {sample.Excuse}.");
+        if (samples.Count == 0)
             _lastHold = null;
-        return looks.Count > 0;
+        return samples.Count > 0;
     }
 
     private async Task<IReadOnlyDictionary<NodeProgram, Symptom>> SymptomsAsync(TimeSpan interval, CancellationToken cancel)
@@ -104,12 +104,12 @@ internal sealed class ProgramWatcher(TextWriter output, RestartInTurn inTurn)
         }
     }
 
-    private async Task<List<ProgramLook>> LookAsync(IReadOnlyDictionary<NodeProgram, Symptom> symptoms, CancellationToken cancel)
+    private async Task<List<ProgramSample>> LookAsync(IReadOnlyDictionary<NodeProgram, Symptom> symptoms, CancellationToken cancel)
     {
         var (before, elapsed) = (_processes.ToDictionary(), Stopwatch.GetElapsedTime(_sampledAt));
         _processes.Clear();
         _sampledAt = Stopwatch.GetTimestamp();
-        List<ProgramLook> looks = [];
+        List<ProgramSample> samples = [];
         foreach (var (program, symptom) in symptoms)
         {
             if (await ServiceProcesses.OfAsync(program, cancel) is not { } processes)
@@ -123,9 +123,9 @@ internal sealed class ProgramWatcher(TextWriter output, RestartInTurn inTurn)
                 NodeProgram.Database when _vitals is { WaitsForLock: true } => Excuse.WaitsForLock,
                 _ => processes.ExcuseSince(before.GetValueOrDefault(program), elapsed),
             };
-            looks.Add(new(program, identity, symptom, excuse));
+            samples.Add(new(program, identity, symptom, excuse));
         }
-        return looks;
+        return samples;
     }
 
     /// <returns>Why it was not done; null if it was.</returns>
@@ -142,7 +142,7 @@ internal sealed class ProgramWatcher(TextWriter output, RestartInTurn inTurn)
             return "another command changes this machine";
         if (restart is not { GaveUp: false, Look.Symptom: Symptom.BrokenAccounts })
             return await CarryOutAsync(restart, earlier, cancel);
-        return await inTurn(InstalledNode.Connect(TextWriter.Null), settings.Name, AfterDrainAsync, cancel);
+        return await underLease(InstalledNode.Connect(TextWriter.Null), settings.Name, AfterDrainAsync, cancel);
 
         async Task<string?> AfterDrainAsync(CancellationToken held)
         {

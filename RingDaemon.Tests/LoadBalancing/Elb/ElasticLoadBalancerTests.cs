@@ -204,7 +204,7 @@ public sealed class ElasticLoadBalancerTests
         Assert.Equal(failsOpen ? null : noBoard, look.Fault);
     }
 
-    private static async Task<LoadBalancerLook> LookAsync(ElbRing ring, string node)
+    private static async Task<LoadBalancerSample> LookAsync(ElbRing ring, string node)
     {
         using var probe = new ElbProbe(ring[node].Balancer, new(ring.Elb.PublicUrl), new FakeTimeProvider());
         return await probe.LookAsync();

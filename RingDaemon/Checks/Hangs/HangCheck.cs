@@ -24,7 +24,7 @@ public sealed class HangCheck(
     private static readonly TimeSpan ValidFor = TimeSpan.FromSeconds(10);
 
     private Dictionary<NodeProgram, long> _silentSince = [];
-    private volatile Look? _last;
+    private volatile VitalsSample? _last;
     private int _unwatchedRuns;
 
     public TimeSpan Every => TimeSpan.FromSeconds(1);
@@ -95,5 +95,5 @@ public sealed class HangCheck(
             RingCommands.On(settings.Name, Installation.IsForeground ? RingCommands.RunAgain : "systemctl restart connect-watch.timer")
         );
 
-    private sealed record Look(Vitals Vitals, long At);
+    private sealed record VitalsSample(Vitals Vitals, long At);
 }

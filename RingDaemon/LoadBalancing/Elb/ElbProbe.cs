@@ -25,7 +25,7 @@ internal sealed class ElbProbe(ElasticLoadBalancer balancer, Uri? publicUrl, Tim
         }.WrapSocketErrors()
     );
 
-    public async Task<LoadBalancerLook> LookAsync()
+    public async Task<LoadBalancerSample> LookAsync()
     {
         var fault = publicUrl is null ? null : await FaultAsync(publicUrl);
         var (backends, isStale) = (balancer.LastKnown(), balancer.IsStale);

@@ -2,10 +2,10 @@ namespace Connect.RingDaemon.Ring;
 
 /// <summary>A program was restarted, or that was given up.</summary>
 /// <param name="At">By the machine's clock.</param>
-/// <param name="Look">What was seen last.</param>
+/// <param name="Look">The last sample. The watcher stores it under this name.</param>
 /// <param name="Seconds">How long the symptom had lasted at least.</param>
 /// <param name="GaveUp">It was not restarted, because earlier restarts did not help.</param>
-public sealed record ProgramRestart(DateTimeOffset At, ProgramLook Look, int Seconds, bool GaveUp)
+public sealed record ProgramRestart(DateTimeOffset At, ProgramSample Look, int Seconds, bool GaveUp)
 {
     /// <summary>Whether it is younger than <see cref="RestartRule.Memory"/>.</summary>
     public bool Counts(DateTimeOffset now) => (now - At).Duration() < RestartRule.Memory;

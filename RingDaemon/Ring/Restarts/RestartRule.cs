@@ -8,14 +8,14 @@ namespace Connect.RingDaemon.Ring;
 public sealed record RestartVerdict(ProgramRestart Restart, string? Hold);
 
 /// <summary>
-/// Decides when a node restarts one of its programs (docs/operate/left-alone.md). Pure. It counts looks instead of time, so a paused
-/// machine adds one look to a silence, however long the pause was.
+/// Decides when a node restarts one of its programs (docs/operate/left-alone.md). Pure. It counts samples instead of time, so a paused
+/// machine adds one sample to a silence, however long the pause was.
 /// </summary>
 /// <param name="node">The name of this node.</param>
 public sealed class RestartRule(string node)
 {
-    /// <summary>The looks with a symptom before the first restart. Each restart doubles them.</summary>
-    public const int Looks = 12;
+    /// <summary>The samples with a symptom before the first restart. Each restart doubles them.</summary>
+    public const int Samples = 12;
 
     /// <summary>Of one program within <see cref="Memory"/>.</summary>
     public const int MaxRestarts = 3;
@@ -39,9 +39,9 @@ public sealed class RestartRule(string node)
     /// <summary>The next step can have a verdict, so it needs <see cref="NodeSituation.Ring"/>.</summary>
     public bool NeedsRing { get; private set; }
 
-    /// <summary>The least time between two looks.</summary>
+    /// <summary>The least time between two samples.</summary>
     /// <param name="restartAfterSeconds">The setting <c>daemon:restartAfterSeconds</c>.</param>
-    public static TimeSpan Interval(int restartAfterSeconds) => TimeSpan.FromSeconds((double)restartAfterSeconds / Looks);
+    public static TimeSpan Interval(int restartAfterSeconds) => TimeSpan.FromSeconds((double)restartAfterSeconds / Samples);
 
     /// <summary>Whether the problem is about an account that a restart of its node's server restores. The fix tells it from those that
     /// need other passwords or settings.</summary>
@@ -52,14 +52,14 @@ public sealed class RestartRule(string node)
 
     /// <param name="now">The machine's clock.</param>
     /// <param name="interval">The time since the last step was at least this.</param>
-    /// <param name="looks">The programs that have a symptom now. For all others, counting begins again.</param>
+    /// <param name="samples">The programs that have a symptom now. For all others, counting begins again.</param>
     /// <param name="situation">The node and its ring.</param>
     /// <param name="earlier">The verdicts that were carried out, the latest last.</param>
     /// <returns>Null if no symptom has lasted long enough.</returns>
     public RestartVerdict? Step(
         DateTimeOffset now,
         TimeSpan interval,
-        IReadOnlyList<ProgramLook> looks,
+        IReadOnlyList<ProgramSample> samples,
         NodeSituation situation,
         IReadOnlyList<ProgramRestart> earlier
     )
@@ -68,35 +68,35 @@ public sealed class RestartRule(string node)
         _counts = [];
         NeedsRing = false;
         RestartVerdict? verdict = null;
-        foreach (var look in looks.Where(look => !earlier.Any(one => one.GaveUp && one.Counts(now) && IsSame(one.Look, look))))
+        foreach (var sample in samples.Where(sample => !earlier.Any(one => one.GaveUp && one.Counts(now) && IsSame(one.Look, sample))))
         {
-            var restarts = earlier.Count(one => !one.GaveUp && one.Look.Program == look.Program && one.Counts(now));
+            var restarts = earlier.Count(one => !one.GaveUp && one.Look.Program == sample.Program && one.Counts(now));
             var givesUp = restarts >= MaxRestarts;
-            var needed = givesUp ? Looks : Looks << restarts;
-            var key = (look.Process, look.Symptom);
-            // A hung program can wake a thread just when it is looked at, so one excuse does not undo all earlier looks.
-            var count = Math.Clamp(before.GetValueOrDefault(key) + (look.Excuse == Excuse.None ? 1 : -1), 0, needed);
+            var needed = givesUp ? Samples : Samples << restarts;
+            var key = (sample.Process, sample.Symptom);
+            // A hung program can wake a thread just when it is looked at, so one excuse does not undo all earlier samples.
+            var count = Math.Clamp(before.GetValueOrDefault(key) + (sample.Excuse == Excuse.None ? 1 : -1), 0, needed);
             if (count == needed && verdict is null)
             {
-                verdict = new(new(now, look, (int)(interval * needed).TotalSeconds, givesUp), HoldOf(look, situation));
-                count -= Looks / 2; // the pause before the next verdict, if this one is not carried out
+                verdict = new(new(now, sample, (int)(interval * needed).TotalSeconds, givesUp), HoldOf(sample, situation));
+                count -= Samples / 2; // the pause before the next verdict, if this one is not carried out
             }
             _counts[key] = count;
             NeedsRing |= count >= needed - 1;
         }
         return verdict;
 
-        static bool IsSame(ProgramLook one, ProgramLook other) => one.Process == other.Process && one.Symptom == other.Symptom;
+        static bool IsSame(ProgramSample one, ProgramSample other) => one.Process == other.Process && one.Symptom == other.Symptom;
     }
 
     /// <summary>Why a restart is no longer right after the node's drain, which takes time; null if it still is.</summary>
-    /// <param name="look">That of the verdict.</param>
+    /// <param name="sample">That of the verdict.</param>
     /// <param name="process">The process that runs now; null if there is none. A new one may be recovering from a crash.</param>
     /// <param name="situation">The node and its ring now. The lease of upgrades is the caller's own.</param>
-    public string? HoldAfterDrain(ProgramLook look, string? process, NodeSituation situation) =>
-        process == look.Process ? HoldOf(look, situation with { IsUpgrading = false }) : "it has ended meanwhile";
+    public string? HoldAfterDrain(ProgramSample sample, string? process, NodeSituation situation) =>
+        process == sample.Process ? HoldOf(sample, situation with { IsUpgrading = false }) : "it has ended meanwhile";
 
-    private string? HoldOf(ProgramLook look, NodeSituation situation) =>
+    private string? HoldOf(ProgramSample sample, NodeSituation situation) =>
         situation switch
         {
             { IsInMaintenance: true } => "the node is in maintenance, or leaves the ring",
@@ -107,8 +107,8 @@ public sealed class RestartRule(string node)
             { Ring: { } ring } when Reports(ring, node, ProblemKind.SilentDisk) => "the disk does not respond",
             _ when situation.HasLostRows || ReportsLoss(situation.Ring) => "lost rows are reported",
             // A hung daemon may have been the only one to ask.
-            { Ring: null } => look.Program == NodeProgram.Daemon ? null : "the state of the ring is unknown",
-            { Ring: { } ring } => look.Symptom == Symptom.BrokenAccounts ? WhyNeeded(node, ring) : null,
+            { Ring: null } => sample.Program == NodeProgram.Daemon ? null : "the state of the ring is unknown",
+            { Ring: { } ring } => sample.Symptom == Symptom.BrokenAccounts ? WhyNeeded(node, ring) : null,
         };
 
     private static bool Reports(RingReport ring, string name, ProblemKind kind) =>

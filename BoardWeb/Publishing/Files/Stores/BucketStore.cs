@@ -69,7 +69,7 @@ public sealed class BucketStore(NodeSettings settings, BoardDatabase database, T
         string key,
         long from,
         long until,
-        QueryTurn? turn,
+        QuerySlot? slot,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {

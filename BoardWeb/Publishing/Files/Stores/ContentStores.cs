@@ -71,7 +71,7 @@ public sealed class ContentStores(
         Guid content,
         long from,
         long until,
-        QueryTurn? turn,
+        QuerySlot? slot,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
@@ -80,7 +80,7 @@ public sealed class ContentStores(
         {
             // Most boards have no bucket, and need no query for the place.
             var (key, begun) = (tried.Count == 0 && !settings.Files.IsSetUp ? "" : await NextAsync(), at);
-            await foreach (var block in Of(key).ReadAsync(content, key, at, until, turn, cancel))
+            await foreach (var block in Of(key).ReadAsync(content, key, at, until, slot, cancel))
             {
                 at += block.Length;
                 yield return block;
@@ -92,7 +92,7 @@ public sealed class ContentStores(
 
         async Task<string> NextAsync()
         {
-            using (turn is null ? null : await turn())
+            using (slot is null ? null : await slot())
                 return (await KeysOfAsync(content, cancel)).Find(key => !tried.Contains(key)) ?? throw new ContentMissingException();
         }
     }
@@ -103,8 +103,8 @@ public sealed class ContentStores(
         await BytesAsync(content.Id, 0, (int)content.Size, null, cancel);
 
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
-    public Task<byte[]> BytesAsync(Guid content, long from, int length, QueryTurn? turn, CancellationToken cancel) =>
-        JoinAsync(ReadAsync(content, from, from + length, turn, cancel), length);
+    public Task<byte[]> BytesAsync(Guid content, long from, int length, QuerySlot? slot, CancellationToken cancel) =>
+        JoinAsync(ReadAsync(content, from, from + length, slot, cancel), length);
 
     /// <param name="length">The number of bytes in all blocks.</param>
     public static async Task<byte[]> JoinAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> blocks, int length)

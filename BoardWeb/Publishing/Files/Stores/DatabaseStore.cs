@@ -75,7 +75,7 @@ public sealed class DatabaseStore(BoardDatabase database, ChangeFeed feed, Write
         string key,
         long from,
         long until,
-        QueryTurn? turn,
+        QuerySlot? slot,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
@@ -84,7 +84,7 @@ public sealed class DatabaseStore(BoardDatabase database, ChangeFeed feed, Write
             var first = (int)(at / FileRules.PartBytes);
             var end = Math.Min(first + PartsAtATime, FileRules.PartsOf(until));
             Dictionary<int, byte[]> parts;
-            using (turn is null ? null : await turn())
+            using (slot is null ? null : await slot())
                 parts = await database.ReadAsync(c => PartsOf(c, content, first, end), cancel);
             for (var number = first; number < end; number++)
             {

@@ -14,7 +14,7 @@ public sealed record OpenContent(Guid Id, long Size, string Key, string Upload)
 }
 
 /// <summary>Waits until a client may send a query, and counts it until it is disposed.</summary>
-public delegate ValueTask<IDisposable> QueryTurn();
+public delegate ValueTask<IDisposable> QuerySlot();
 
 /// <summary>A place for the bytes of files. All methods can throw <see cref="Node.Database.DatabaseUnavailableException"/> and
 /// <see cref="Node.Files.BucketException"/>.</summary>
@@ -45,7 +45,7 @@ public interface IContentStore
         string key,
         long from,
         long until,
-        QueryTurn? turn,
+        QuerySlot? slot,
         CancellationToken cancel
     );
 }

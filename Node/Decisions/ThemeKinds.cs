@@ -1,7 +1,7 @@
 namespace Connect.Node.Decisions;
 
 /// <summary>Decisions on the colors of the board's header and background, and on its front page.</summary>
-public static class LookKinds
+public static class ThemeKinds
 {
     public const string Header = "board-header",
         Ground = "board-ground",

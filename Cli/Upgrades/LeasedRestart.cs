@@ -8,12 +8,12 @@ namespace Connect.Cli.Upgrades;
 
 /// <summary>Lets a node that still serves restart its database server by itself. The lease of upgrades keeps all other nodes out. Unlike
 /// <see cref="NodeDrain"/>, it uses neither maintenance nor the journal: both would outlast a killed watcher.</summary>
-internal static class RestartTurn
+internal static class LeasedRestart
 {
     /// <summary>Load balancers need a few failed health checks.</summary>
     private static readonly TimeSpan DivertTakes = TimeSpan.FromMinutes(1);
 
-    /// <inheritdoc cref="RestartInTurn"/>
+    /// <inheritdoc cref="RestartUnderLease"/>
     public static async Task<string?> RunAsync(
         RingConnection ring,
         string node,

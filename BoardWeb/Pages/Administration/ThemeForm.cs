@@ -22,7 +22,7 @@ public sealed record ColorSet(string Name, Func<string> Title, string Header, st
 }
 
 /// <summary>Reads the form of <c>_LookForm.cshtml</c>.</summary>
-internal static class LookForm
+internal static class ThemeForm
 {
     /// <summary>The hidden field with what was saved when the form was shown.</summary>
     public const string Begun = "Begun";
@@ -34,22 +34,22 @@ internal static class LookForm
         RespectRequiredConstructorParameters = true,
     };
 
-    public static string ValueOf(LookDraft saved) => JsonSerializer.Serialize(saved, Json);
+    public static string ValueOf(ThemeDraft saved) => JsonSerializer.Serialize(saved, Json);
 
     /// <summary>Views and boxes that the board does not have are left out.</summary>
-    public static LookDraft SentIn(HttpRequest request, FrontViews views, IEnumerable<SideBox> boxes, LookDraft current)
+    public static ThemeDraft SentIn(HttpRequest request, FrontViews views, IEnumerable<SideBox> boxes, ThemeDraft current)
     {
         var form = request.HasFormContentType ? request.Form : FormCollection.Empty;
         var set = ColorSet.All.FirstOrDefault(known => known.Name == form["Set"]);
-        var text = form[nameof(LookDraft.Text)].ToString().ReplaceLineEndings("\n").Trim();
-        var sent = new LookDraft(
-            set?.Accent ?? ColorField.SentIn(request, nameof(LookDraft.Accent)).Trim(),
-            set?.Header ?? ColorField.SentIn(request, nameof(LookDraft.Header)).Trim(),
-            set?.Ground ?? ColorField.SentIn(request, nameof(LookDraft.Ground)).Trim(),
-            form.ContainsKey("RemovesPicture") ? "" : form[nameof(LookDraft.Picture)].ToString(),
-            LineOf(nameof(LookDraft.Title)),
-            LineOf(nameof(LookDraft.Line)),
-            views.All.FirstOrDefault(view => view != FrontViews.Latest && view.Name == form[nameof(LookDraft.View)])?.Name ?? "",
+        var text = form[nameof(ThemeDraft.Text)].ToString().ReplaceLineEndings("\n").Trim();
+        var sent = new ThemeDraft(
+            set?.Accent ?? ColorField.SentIn(request, nameof(ThemeDraft.Accent)).Trim(),
+            set?.Header ?? ColorField.SentIn(request, nameof(ThemeDraft.Header)).Trim(),
+            set?.Ground ?? ColorField.SentIn(request, nameof(ThemeDraft.Ground)).Trim(),
+            form.ContainsKey("RemovesPicture") ? "" : form[nameof(ThemeDraft.Picture)].ToString(),
+            LineOf(nameof(ThemeDraft.Title)),
+            LineOf(nameof(ThemeDraft.Line)),
+            views.All.FirstOrDefault(view => view != FrontViews.Latest && view.Name == form[nameof(ThemeDraft.View)])?.Name ?? "",
             [.. boxes.Select(box => box.Name).Where(name => form.ContainsKey($"Box-{name}"))],
             TypedNumbers.Keep(text, current.Text) ?? ""
         );
@@ -58,11 +58,11 @@ internal static class LookForm
         string LineOf(string field) => UserText.IsInvisible(form[field]) ? "" : form[field].ToString().Replace('\t', ' ').Trim();
     }
 
-    private static LookDraft? DraftIn(string value)
+    private static ThemeDraft? DraftIn(string value)
     {
         try
         {
-            return JsonSerializer.Deserialize<LookDraft>(value, Json);
+            return JsonSerializer.Deserialize<ThemeDraft>(value, Json);
         }
         catch (JsonException)
         {

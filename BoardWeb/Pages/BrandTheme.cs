@@ -3,7 +3,7 @@ using Connect.BoardWeb.Data.Settings;
 namespace Connect.BoardWeb.Pages;
 
 /// <summary>Chooses the logo that can be seen on the header of one reader.</summary>
-public sealed record BrandLook(ReaderScheme Scheme, BoardColor? Header)
+public sealed record BrandTheme(ReaderScheme Scheme, BoardColor? Header)
 {
     /// <summary>Whether the header is dark; null if the reader's device decides.</summary>
     public bool? IsDark

@@ -3,22 +3,22 @@ using Microsoft.AspNetCore.Html;
 
 namespace Connect.BoardWeb.Web.Fragments;
 
-public static class Gaps
+public static class Placeholders
 {
     /// <param name="value">The request, or one of the <see cref="PageShape.Values"/> if the page has a shape.</param>
-    public static Gaps<TValue> GapsOf<TValue>(this HttpContext context, TValue value)
+    public static Placeholders<TValue> PlaceholdersOf<TValue>(this HttpContext context, TValue value)
         where TValue : class => new(context, value);
 }
 
 /// <summary>
 /// Lets a view write what differs between the pages that share a <see cref="PageFrame"/>. Each function runs again for each of these pages,
 /// with that page's value. So it must use only its parameters, and the view must not examine or transform the result, which can be a
-/// placeholder. On a page without a frame, the function runs at once.
+/// marker. On a page without a frame, the function runs at once.
 /// </summary>
-public sealed class Gaps<TValue>(HttpContext context, TValue value)
+public sealed class Placeholders<TValue>(HttpContext context, TValue value)
     where TValue : class
 {
-    private readonly GapList? _list = context.Features.Get<GapList>();
+    private readonly PlaceholderList? _list = context.Features.Get<PlaceholderList>();
 
     /// <summary>A text, which is encoded. Null is empty.</summary>
     public string Text<TText>(Func<TValue, TText> text) => Text(text, 0, static (text, value, _) => text(value));
@@ -38,14 +38,20 @@ public sealed class Gaps<TValue>(HttpContext context, TValue value)
     private static void CheckCapturesNothing(Delegate function)
     {
         if (function.Target?.GetType().GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic) is { Length: > 0 })
-            throw new ArgumentException("The function of a gap must use only its parameters.", nameof(function));
+            throw new ArgumentException("The function of a placeholder must use only its parameters.", nameof(function));
     }
 
-    private static Action<PageWriter> TextGap<TFunction, TText>(TFunction text, int index, Func<TFunction, TValue, int, TText> call) =>
-        page => page.Html.Add($"{call(text, page.ValueOf<TValue>(), index)?.ToString()}");
+    private static Action<PageWriter> TextPlaceholder<TFunction, TText>(
+        TFunction text,
+        int index,
+        Func<TFunction, TValue, int, TText> call
+    ) => page => page.Html.Add($"{call(text, page.ValueOf<TValue>(), index)?.ToString()}");
 
-    private static Action<PageWriter> HtmlGap<TFunction>(TFunction write, Guid subject, Action<TFunction, PageWriter, TValue, Guid> call) =>
-        page => call(write, page, page.ValueOf<TValue>(), subject);
+    private static Action<PageWriter> HtmlPlaceholder<TFunction>(
+        TFunction write,
+        Guid subject,
+        Action<TFunction, PageWriter, TValue, Guid> call
+    ) => page => call(write, page, page.ValueOf<TValue>(), subject);
 
     private string Text<TFunction, TText>(TFunction text, int index, Func<TFunction, TValue, int, TText> call)
         where TFunction : Delegate
@@ -53,7 +59,7 @@ public sealed class Gaps<TValue>(HttpContext context, TValue value)
         if (_list is null)
             return call(text, value, index)?.ToString() ?? "";
         CheckCapturesNothing(text);
-        return _list.Add(TextGap(text, index, call));
+        return _list.Add(TextPlaceholder(text, index, call));
     }
 
     private HtmlString Html<TFunction>(TFunction write, Guid subject, Action<TFunction, PageWriter, TValue, Guid> call)
@@ -62,7 +68,7 @@ public sealed class Gaps<TValue>(HttpContext context, TValue value)
         if (_list is not null)
         {
             CheckCapturesNothing(write);
-            return new(_list.Add(HtmlGap(write, subject, call)));
+            return new(_list.Add(HtmlPlaceholder(write, subject, call)));
         }
         var page = new PageWriter(context, new(null, [], []));
         call(write, page, value, subject);

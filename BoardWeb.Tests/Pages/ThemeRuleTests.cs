@@ -6,7 +6,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>The colors of the header and the background, and the reader's scheme, without a board.</summary>
-public sealed class LookRuleTests
+public sealed class ThemeRuleTests
 {
     private static readonly List<BoardColor> Colors = [.. Enumerable.Range(0, 4096).Select(n => Of($"{n:x3}"))];
 
@@ -64,7 +64,7 @@ public sealed class LookRuleTests
     public void A_logo_gets_a_ground_if_the_header_hides_it(ReaderScheme scheme, string? header, bool isLight, string? ground)
     {
         var look = Appearance.Default with { LightLogo = new(Guid.Empty, "/logo.png", 36, 36, isLight, null) };
-        Assert.Equal(ground, new BrandLook(scheme, BoardColor.Of(header)).GroundOf(look));
+        Assert.Equal(ground, new BrandTheme(scheme, BoardColor.Of(header)).GroundOf(look));
     }
 
     private static string BlockOf(string selector) =>

@@ -5,21 +5,21 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Reading;
 
-public sealed class SearchTurnsTests
+public sealed class SearchSlotsTests
 {
     [Fact]
     public async Task Long_queries_make_room_after_a_second_and_go_on()
     {
         var time = new FakeTimeProvider();
-        using var turns = new SearchTurns(time);
+        using var slots = new SearchSlots(time);
         using var finished = new ManualResetEventSlim();
-        var slow = new Task<bool>[SearchTurns.Places];
+        var slow = new Task<bool>[SearchSlots.Places];
         for (var i = 0; i < slow.Length; i++)
-            slow[i] = turns.RunAsync(() => finished.Wait(Wait.Deadline), default);
+            slow[i] = slots.RunAsync(() => finished.Wait(Wait.Deadline), default);
         var began = time.GetUtcNow();
-        var quick = turns.RunAsync(time.GetUtcNow, default);
-        time.Advance(SearchTurns.ShortTime);
-        Assert.Equal(began + SearchTurns.ShortTime, await quick);
+        var quick = slots.RunAsync(time.GetUtcNow, default);
+        time.Advance(SearchSlots.ShortTime);
+        Assert.Equal(began + SearchSlots.ShortTime, await quick);
         Assert.DoesNotContain(slow, query => query.IsCompleted);
         finished.Set();
         Assert.DoesNotContain(false, await Task.WhenAll(slow));

@@ -13,11 +13,11 @@ namespace Connect.BoardWeb.Pages;
 /// <param name="Reader">The smallest group of readers that has this reader.</param>
 /// <param name="Colors">The address of the <see cref="ColorSheet"/>; null for none.</param>
 /// <param name="Css">The address of the own CSS; null for none.</param>
-public sealed record ShownLook(Appearance Look, PageReaders Reader, string? Colors, string? Css)
+public sealed record ShownTheme(Appearance Look, PageReaders Reader, string? Colors, string? Css)
 {
     public ReaderScheme Scheme { get; init; }
 
-    public BrandLook Brand => new(Scheme, Look.Header);
+    public BrandTheme Brand => new(Scheme, Look.Header);
 
     public IEnumerable<(string Address, string Text)> HeaderLinks => LinksIn(header: true);
 
@@ -28,10 +28,10 @@ public sealed record ShownLook(Appearance Look, PageReaders Reader, string? Colo
     public bool HasParts => Look.Logo is not null || Look.Front != FrontSettings.Default || HeaderLinks.Any() || FooterLinks.Any();
 
     /// <summary>For error pages, which are the same for everybody and need no database.</summary>
-    public static ShownLook Plain(BoardSettings board) => Plain(board, ReaderScheme.Device);
+    public static ShownTheme Plain(BoardSettings board) => Plain(board, ReaderScheme.Device);
 
     /// <inheritdoc cref="Plain(BoardSettings)"/>
-    public static ShownLook Plain(BoardSettings board, ReaderScheme scheme) =>
+    public static ShownTheme Plain(BoardSettings board, ReaderScheme scheme) =>
         new(board.Look, ReaderOf(board, new ClaimsPrincipal()), ColorSheet.AddressOf(board.Look.Palette, [], scheme), null)
         {
             Scheme = scheme,
@@ -49,8 +49,8 @@ public sealed record ShownLook(Appearance Look, PageReaders Reader, string? Colo
         Look.Links.Where(link => link.IsInHeader == header && Reader != PageReaders.Everybody).Select(link => (link.Address, link.Text));
 }
 
-/// <summary>Chooses the <see cref="ShownLook"/> from memory. It stays the same during a request.</summary>
-public sealed class PageLook(BoardSettings board, ChannelColors colors, TopicDirectory directory, IEnumerable<Section> sections)
+/// <summary>Chooses the <see cref="ShownTheme"/> from memory. It stays the same during a request.</summary>
+public sealed class PageTheme(BoardSettings board, ChannelColors colors, TopicDirectory directory, IEnumerable<Section> sections)
 {
     /// <summary>Besides the pages in the frame of the account and the staff, these never get the own CSS.</summary>
     private static readonly PathString[] Unstyled =
@@ -77,18 +77,18 @@ public sealed class PageLook(BoardSettings board, ChannelColors colors, TopicDir
         "/p",
     ];
 
-    private ShownLook? _shown;
+    private ShownTheme? _shown;
 
     /// <summary>A page that only sometimes has words of conversations sets this before it is rendered.</summary>
     public bool ShowsConversations { get; set; }
 
-    public ShownLook Of(HttpContext context) => _shown ??= Choose(context);
+    public ShownTheme Of(HttpContext context) => _shown ??= Choose(context);
 
-    private ShownLook Choose(HttpContext context)
+    private ShownTheme Choose(HttpContext context)
     {
-        var (look, reader, scheme) = (board.Look, ShownLook.ReaderOf(board, context.User), SchemeChoice.Of(context.Request));
+        var (look, reader, scheme) = (board.Look, ShownTheme.ReaderOf(board, context.User), SchemeChoice.Of(context.Request));
         if (reader == PageReaders.Everybody)
-            return ShownLook.Plain(board, scheme);
+            return ShownTheme.Plain(board, scheme);
         var css = look.Css is { } id && TakesCss(context) ? OwnCss.AddressOf(id, scheme) : null;
         return new(look, reader, ColorSheet.AddressOf(look.Palette, colors.Of(context.User), scheme), css) { Scheme = scheme };
     }

@@ -8,14 +8,14 @@ using Connect.BoardWeb.Web;
 namespace Connect.BoardWeb.Api;
 
 /// <summary><c>GET /look/...</c>: the stylesheets and SVG logos of the <see cref="Appearance"/>. No address changes its content.</summary>
-public static class LookEndpoints
+public static class ThemeEndpoints
 {
     private const string Forever = "public, max-age=31536000, immutable";
 
     /// <summary>No scripts and no requests, also for a file that an import has brought, which nobody has cleaned.</summary>
     private const string SvgPolicy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'; sandbox";
 
-    public static void MapLook(this WebApplication app)
+    public static void MapTheme(this WebApplication app)
     {
         app.MapGet(ColorSheet.Route, (string? v, HttpContext context) => Stylesheet(context, ColorSheet.TextOf(v)))
             .WithMetadata(new UsesAttribute(SharedResource.None))

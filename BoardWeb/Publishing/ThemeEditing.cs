@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Publishing;
 /// <summary>The colors and the front page as an administrator has typed them. An empty text is the default.</summary>
 /// <param name="Picture">The address of the banner's picture.</param>
 /// <param name="View">As <see cref="FrontSettings.View"/>.</param>
-public sealed record LookDraft(
+public sealed record ThemeDraft(
     string Accent,
     string Header,
     string Ground,
@@ -34,7 +34,7 @@ public sealed record LookDraft(
     public BoardBanner? Banner => BoardBanner.Of(Picture, Title, Line);
 
     /// <summary>Takes what is saved now wherever this draft is as it began. So it keeps what others have saved in the meantime.</summary>
-    public LookDraft MergedInto(LookDraft saved, LookDraft begun)
+    public ThemeDraft MergedInto(ThemeDraft saved, ThemeDraft begun)
     {
         return new(
             Merged(draft => draft.Accent),
@@ -48,12 +48,12 @@ public sealed record LookDraft(
             Merged(draft => draft.Text)
         );
 
-        string Merged(Func<LookDraft, string> part) => part(this) == part(begun) ? part(saved) : part(this);
+        string Merged(Func<ThemeDraft, string> part) => part(this) == part(begun) ? part(saved) : part(this);
     }
 }
 
-/// <summary>Checks and saves a <see cref="LookDraft"/>, and lets members put the banner away.</summary>
-public sealed class LookEditing(
+/// <summary>Checks and saves a <see cref="ThemeDraft"/>, and lets members put the banner away.</summary>
+public sealed class ThemeEditing(
     AppearanceEditing appearance,
     BoardSettingsReader settings,
     AppearanceTexts texts,
@@ -64,7 +64,7 @@ public sealed class LookEditing(
 )
 {
     /// <summary>What is saved, with all changes that have arrived on this node.</summary>
-    public async Task<LookDraft> CurrentAsync(CancellationToken cancel)
+    public async Task<ThemeDraft> CurrentAsync(CancellationToken cancel)
     {
         await settings.ReadAsync(cancel);
         var board = settings.Current;
@@ -83,7 +83,7 @@ public sealed class LookEditing(
     }
 
     /// <summary>Null if the draft can be saved. The fields of the errors are named like its properties.</summary>
-    public async Task<Refusal?> CheckAsync(ClaimsPrincipal by, LookDraft draft, CancellationToken cancel) =>
+    public async Task<Refusal?> CheckAsync(ClaimsPrincipal by, ThemeDraft draft, CancellationToken cancel) =>
         Refusal.OfFields(
             (nameof(draft.Header), ColorFault(draft.Header)),
             (nameof(draft.Ground), ColorFault(draft.Ground)),
@@ -94,7 +94,7 @@ public sealed class LookEditing(
             (nameof(draft.Text), TextFault(draft.Text) ?? await textFiles.FaultAsync(draft.Text, PageReaders.Board, cancel))
         );
 
-    public async Task<Outcome> SaveAsync(ClaimsPrincipal by, LookDraft draft, CancellationToken cancel)
+    public async Task<Outcome> SaveAsync(ClaimsPrincipal by, ThemeDraft draft, CancellationToken cancel)
     {
         await settings.ReadAsync(cancel);
         if (await CheckAsync(by, draft, cancel) is { } refusal)
@@ -105,28 +105,28 @@ public sealed class LookEditing(
         List<Change> wanted =
         [
             Set(AppearanceKinds.Accent, accent),
-            Set(LookKinds.Header, $"{palette.Header}"),
-            Set(LookKinds.Ground, $"{palette.Ground}"),
-            Set(LookKinds.BannerPicture, draft.Picture),
-            Set(LookKinds.BannerTitle, draft.Title),
-            Set(LookKinds.BannerLine, draft.Line),
-            Set(LookKinds.Front, draft.View),
-            Set(LookKinds.Boxes, string.Join(' ', draft.Boxes)),
+            Set(ThemeKinds.Header, $"{palette.Header}"),
+            Set(ThemeKinds.Ground, $"{palette.Ground}"),
+            Set(ThemeKinds.BannerPicture, draft.Picture),
+            Set(ThemeKinds.BannerTitle, draft.Title),
+            Set(ThemeKinds.BannerLine, draft.Line),
+            Set(ThemeKinds.Front, draft.View),
+            Set(ThemeKinds.Boxes, string.Join(' ', draft.Boxes)),
         ];
         if (UserText.IsInvisible(draft.Text))
-            return await appearance.SaveAsync(by, [.. wanted, Set(LookKinds.SideText, "")], cancel);
+            return await appearance.SaveAsync(by, [.. wanted, Set(ThemeKinds.SideText, "")], cancel);
         var changes = await appearance.NewAmongAsync(wanted, cancel);
         return await appearance.SaveTextAsync(by, draft.Text, board.Look.Front.Text, WithText, cancel);
 
-        List<Change> WithText(Guid id) => [.. changes, Set(LookKinds.SideText, DecisionProperty.IdText(id))];
+        List<Change> WithText(Guid id) => [.. changes, Set(ThemeKinds.SideText, DecisionProperty.IdText(id))];
     }
 
     /// <summary>Puts the current banner away for the user's account, or brings it back.</summary>
     public async Task<Outcome> ShowBannerAsync(ClaimsPrincipal user, bool shown, CancellationToken cancel)
     {
         var (me, banner) = (Identity.AccountOf(user)!.Value, (await appearance.CurrentAsync(cancel)).Front.Banner);
-        var closed = (await decisions.OfAsync(me, cancel)).Text(LookKinds.BannerClosed) ?? "";
-        return await writer.SaveAsync(user, null, DecisionWriter.Text(me, LookKinds.BannerClosed, closed, shown ? "" : banner?.Version));
+        var closed = (await decisions.OfAsync(me, cancel)).Text(ThemeKinds.BannerClosed) ?? "";
+        return await writer.SaveAsync(user, null, DecisionWriter.Text(me, ThemeKinds.BannerClosed, closed, shown ? "" : banner?.Version));
     }
 
     private static Change Set(string property, string value) => new(BoardSettings.Subject, property, value);
@@ -136,7 +136,7 @@ public sealed class LookEditing(
     private static string? LineFault(string text, int max) => text.Length == 0 ? null : AppearanceEditing.LineFault(text, max);
 
     private static string? TextFault(string text) =>
-        text.Length > LookDraft.MaxText ? T["BoardWelcomeFault", LookDraft.MaxText] : AppearanceTexts.Fault(text);
+        text.Length > ThemeDraft.MaxText ? T["BoardWelcomeFault", ThemeDraft.MaxText] : AppearanceTexts.Fault(text);
 
     /// <summary>The address comes from the form. It must be the current picture, or one that this person has uploaded for it.</summary>
     private async Task<bool> MayShowAsync(ClaimsPrincipal by, string picture, CancellationToken cancel) =>

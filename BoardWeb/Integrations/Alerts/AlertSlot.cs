@@ -2,10 +2,10 @@ using Connect.Node.Ring;
 
 namespace Connect.BoardWeb.Integrations.Alerts;
 
-/// <summary>Whether it is this node's turn to send an alert. Pure.</summary>
+/// <summary>Whether this node may send an alert now. Pure.</summary>
 /// <param name="delay">The shortest time between two alerts.</param>
 /// <param name="settle">How long this node must have been the sender before it reports anything new.</param>
-public sealed class AlertTurn(string node, TimeSpan delay, TimeSpan settle)
+public sealed class AlertSlot(string node, TimeSpan delay, TimeSpan settle)
 {
     /// <summary>Null while another node is the sender.</summary>
     private TimeSpan? _senderFor;

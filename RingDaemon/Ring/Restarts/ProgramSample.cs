@@ -43,6 +43,6 @@ public enum Excuse
     Debugged,
 }
 
-/// <summary>A program that had a symptom at one look.</summary>
+/// <summary>A program that had a symptom when it was probed.</summary>
 /// <param name="Process">Tells its process from all others since the machine has started.</param>
-public sealed record ProgramLook(NodeProgram Program, string Process, Symptom Symptom, Excuse Excuse = Excuse.None);
+public sealed record ProgramSample(NodeProgram Program, string Process, Symptom Symptom, Excuse Excuse = Excuse.None);

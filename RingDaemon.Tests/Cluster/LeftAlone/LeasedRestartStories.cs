@@ -5,7 +5,7 @@ using Connect.Node.Ring;
 namespace Connect.RingDaemon.Tests.Cluster;
 
 [Collection<MariaDbRing>]
-public sealed class RestartTurnStories(MariaDbRing ring)
+public sealed class LeasedRestartStories(MariaDbRing ring)
 {
     private const string Restarted = "the result of the restart";
 
@@ -22,7 +22,7 @@ public sealed class RestartTurnStories(MariaDbRing ring)
         await Eventually.IsTrueAsync(
             async () =>
             {
-                result = await RestartTurn.RunAsync(ConnectionOf("n2"), "n2", WhileDrainedAsync, Cancel);
+                result = await LeasedRestart.RunAsync(ConnectionOf("n2"), "n2", WhileDrainedAsync, Cancel);
                 return !passing.Any(hold => result?.Contains(hold, StringComparison.Ordinal) == true);
             },
             () => $"{result}"

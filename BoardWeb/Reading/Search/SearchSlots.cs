@@ -2,7 +2,7 @@ namespace Connect.BoardWeb.Reading.Search;
 
 /// <summary>Limits the queries that read the index at the same time. After a second, a query moves to one of the places for long ones, so
 /// that a few of them keep no other waiting.</summary>
-public sealed class SearchTurns(TimeProvider time) : IDisposable
+public sealed class SearchSlots(TimeProvider time) : IDisposable
 {
     /// <summary>So many queries can begin at once, and as many long ones can go on.</summary>
     public const int Places = 3;

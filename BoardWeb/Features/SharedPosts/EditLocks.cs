@@ -3,9 +3,9 @@ using Connect.BoardWeb.Publishing;
 
 namespace Connect.BoardWeb.Features.SharedPosts;
 
-/// <summary>Lets the edits of a post take turns, so that each one builds on the one before. For a shared post that holds in the whole ring.
+/// <summary>Locks a post for each edit, so that the edit builds on the one before. A shared post is locked in the whole ring.
 /// Without the ring's lock, as in a failover, the edit is still saved, and <see cref="ReplacedEdits"/> reports a loss.</summary>
-internal sealed class EditTurns(RingLocks ring)
+internal sealed class EditLocks(RingLocks ring)
 {
     /// <summary>No collection of documents can have this name.</summary>
     private const string Posts = "/posts";
