@@ -7,6 +7,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests;
 
 /// <summary>Top-level folders are layers: each uses only folders below it. Rules that are written once are not pasted elsewhere.</summary>
+[Trait("Run", "slow")]
 public sealed partial class ArchitectureTests
 {
     private const string Gated = "(post|post_revision|topic|decision)",
@@ -149,10 +150,10 @@ public sealed partial class ArchitectureTests
         );
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public void There_are_at_most_fourteen_top_level_folders() => Assert.InRange(Folders.Folders.Count, 1, FolderGraph.MaxFolders);
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public void Only_the_listed_files_query_posts_topics_and_decisions() =>
         AssertOnly(MayQuery, Queries, ["Data/", "Forum/"], "Use PostReader, TopicReader, TopicTable, DecisionReader or PostSql.");
 
@@ -178,7 +179,7 @@ public sealed partial class ArchitectureTests
     public void MoreReaders_has_at_most_eleven_public_methods() =>
         Assert.InRange(typeof(MoreReaders).GetMethods().Count(method => method.DeclaringType == typeof(MoreReaders)), 1, 11);
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public void Only_RowOrder_says_which_row_is_the_latest() =>
         AssertOnly(MayOrder, LatestRow().IsMatch, ["Data/Rows/"], "If its rows replace each other, use RowOrder or LatestRows.");
 

@@ -229,7 +229,7 @@ public sealed partial class EventTests
         Assert.Empty(page.QuerySelectorAll("[href^=webcal]"));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task An_empty_calendar_has_a_component_and_names_its_interval()
     {
         using var app = ring.A.Client();

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Features;
 
+[Trait("Run", "slow")]
 public sealed class PreviewFetchTests
 {
     private const string YouTube = "https://www.youtube-nocookie.com/embed/abc?autoplay=1&start=",
@@ -52,7 +53,7 @@ public sealed class PreviewFetchTests
     public void Only_the_last_paragraph_gives_way_to_its_card(string body, bool endsText) =>
         Assert.Equal(endsText, Assert.Single(PreviewAddress.In(body, null)).EndsText);
 
-    [Theory, Trait("Run", "slow")]
+    [Theory]
     [InlineData("<TITLE>\n Fish &amp;\n chips </TITLE>", "Fish & chips")]
     [InlineData("<title>C</title><meta name=twitter:title content=B><meta content='A' property='og:title'>", "A")]
     [InlineData("<title>C</title><meta property=og:title content=''><meta name=twitter:title content=B>", "B")]
@@ -81,7 +82,7 @@ public sealed class PreviewFetchTests
         Assert.Null(PageSummary.OfVideo(new(Page, "[1]"u8.ToArray(), null)));
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task Addresses_that_are_not_public_are_refused_without_a_connection_also_after_a_redirect()
     {
         await using var site = await PreviewSite.StartAsync();

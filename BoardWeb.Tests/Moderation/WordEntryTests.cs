@@ -10,10 +10,11 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>Entries of the word list as public lists have them.</summary>
+[Trait("Run", "slow")]
 public sealed class WordEntryTests(MariaDbStage ring)
 {
     /// <remarks>W stands for a word that no other test uses.</remarks>
-    [Theory, Trait("Run", "slow")]
+    [Theory]
     [InlineData("W$$", @"You **W\$\$**!", "I have W question, and W $$ bill. SoW$$")]
     [InlineData("$W", "Oh $W.", "We W the target for 5$ W, $Ws")]
     [InlineData("W+", "Only W＋", "We meet on W May: W + 2")]

@@ -12,6 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>The operator's console. The fake daemons run the real calls for the console, over HTTP.</summary>
+[Trait("Run", "slow")]
 public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
 {
     private const string Evil = "<img src=x onerror=alert(1)>";
@@ -146,7 +147,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         Assert.Matches(@"^administrator\.[0-9a-f]{8}@console$", by);
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task An_action_that_is_refused_or_unknown_has_no_form()
     {
         using var browser = await AdministratorAsync();
@@ -178,7 +179,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         Assert.Contains(" maintenance off n2 ", page.QuerySelector("main .notice code")!.TextContent, StringComparison.Ordinal);
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task Actions_ask_for_the_password_again_but_looking_does_not()
     {
         const string Address = "/ops/do/rejoin/n2";
@@ -245,7 +246,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         Assert.Equal(288, page.QuerySelector("#chart-posts li")!.GetAttribute("data-points")!.Split(',').Length);
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task The_first_page_with_all_its_files_has_less_than_100_KB()
     {
         await using var node = await BoardNode.StartAsync(_stage.Server, "n4");

@@ -9,7 +9,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>A form that destroys something holds only for the version that it has shown.</summary>
-[Collection<OnAccessBoards>]
+[Collection<OnAccessBoards>, Trait("Run", "slow")]
 public sealed class OutdatedFormTests(AccessBoards boards)
 {
     [Fact]
@@ -64,7 +64,7 @@ public sealed class OutdatedFormTests(AccessBoards boards)
         }
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task A_moderator_does_not_remove_an_avatar_that_came_after_the_one_that_they_saw()
     {
         var board = await boards.OnAsync();

@@ -8,6 +8,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>The page of the pools. The fake daemon judges the nodes with the code of the real one.</summary>
+[Trait("Run", "slow")]
 public sealed class PoolPageTests(MariaDbStage stage) : IAsyncLifetime
 {
     private static readonly Worker Cache1 = new("cache-1", WorkerState.Ready, "127.0.0.1:6380", "process 7");

@@ -56,7 +56,7 @@ public sealed class PictureDecoderTests
         AssertColor([30, 200, 60], kept[20, 20]);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task A_HEIC_photo_keeps_its_pixels_and_loses_its_metadata()
     {
         Assert.Contains("Spy cam", Encoding.Latin1.GetString(Photos.Heic), StringComparison.Ordinal);

@@ -5,6 +5,7 @@ using Connect.Node.Ring;
 namespace Connect.RingDaemon.Tests.Api;
 
 /// <summary>Every call that a daemon answers, taken from its own routes: what is added later is tried as well.</summary>
+[Trait("Run", "slow")]
 public sealed class EndpointSecurityTests : IAsyncLifetime
 {
     /// <summary>What a stranger may call: that it runs, its figures, what is sealed or needs a join code, and ACME challenges.</summary>
@@ -28,7 +29,7 @@ public sealed class EndpointSecurityTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _daemon.DisposeAsync();
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task Every_call_but_the_open_ones_needs_the_token()
     {
         var routes = _daemon.Routes();
@@ -51,7 +52,7 @@ public sealed class EndpointSecurityTests : IAsyncLifetime
         }
     }
 
-    [Theory, Trait("Run", "slow")]
+    [Theory]
     [InlineData("/")]
     [InlineData("/v1")]
     [InlineData("/v1/nothing")]

@@ -11,6 +11,7 @@ using Connect.Simulator;
 namespace Connect.RingDaemon.Tests.Architecture;
 
 /// <summary>Top-level folders are layers: each uses only folders below it.</summary>
+[Trait("Run", "slow")]
 public sealed class ArchitectureTests
 {
     /// <summary>Types and members for sockets, databases, clocks and waiting.</summary>
@@ -47,7 +48,7 @@ public sealed class ArchitectureTests
         ["loadtests/Engine"] = new(typeof(RingUnderTest).Assembly, "Connect.LoadTests"),
     };
 
-    [Theory, Trait("Run", "slow")]
+    [Theory]
     [InlineData("Node")]
     [InlineData("RingDaemon")]
     [InlineData("Cli")]
@@ -62,7 +63,7 @@ public sealed class ArchitectureTests
         Assert.True(cycles.Count == 0, string.Join('\n', cycles));
     }
 
-    [Theory, Trait("Run", "slow")]
+    [Theory]
     [InlineData("Node")]
     [InlineData("RingDaemon")]
     [InlineData("Cli")]

@@ -186,7 +186,7 @@ public sealed class NemesisTests
             new("MariaDB", Nodes, new(5, TimeSpan.FromMinutes(1), ["table-lock"]), 60, faults, [], []);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public void The_results_of_several_runs_are_summed_up()
     {
         var folder = Directory.CreateTempSubdirectory("connect-nemesis-sum-").FullName;

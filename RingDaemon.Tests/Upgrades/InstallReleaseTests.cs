@@ -8,6 +8,7 @@ namespace Connect.RingDaemon.Tests.Upgrades;
 
 /// <summary>What the script that runs as root accepts from a daemon, which an attacker could control. The machine runs 0.1.5 from the
 /// archive.</summary>
+[Trait("Run", "slow")]
 public sealed class InstallReleaseTests : IDisposable
 {
     private const string Id = "0123456789abcdef0123456789abcdef";

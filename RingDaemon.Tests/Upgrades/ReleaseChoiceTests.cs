@@ -8,6 +8,7 @@ using Connect.RingDaemon.Tests.Local;
 namespace Connect.RingDaemon.Tests.Upgrades;
 
 /// <summary>Which release is chosen for a machine that runs 0.1.5 from the Debian package, and that had 0.1.4 before.</summary>
+[Trait("Run", "slow")]
 public sealed class ReleaseChoiceTests : IDisposable
 {
     private static readonly InstallerReport Installer = new("amd64.deb", HasKeys: true, ["0.1.4", "0.1.5"], "", default, "", false);
@@ -67,7 +68,7 @@ public sealed class ReleaseChoiceTests : IDisposable
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task A_release_is_fetched_from_the_newest_git_tag_with_signed_files()
     {
         Publish("0.1.6");

@@ -13,6 +13,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Data.Tables;
 
 /// <summary>What the writer ensures for all tables.</summary>
+[Trait("Run", "slow")]
 public sealed class DeclaredWritingTests(MariaDbStage stage)
 {
     [Fact]

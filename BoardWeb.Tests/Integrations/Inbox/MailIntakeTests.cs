@@ -22,6 +22,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations.Inbox;
 
 /// <summary>What single emails become, without a mailbox.</summary>
+[Trait("Run", "slow")]
 public sealed class MailIntakeTests(MariaDbStage ring)
 {
     private static readonly InboxSettings Settings = new()

@@ -25,6 +25,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations.Webhooks;
 
 /// <summary>Webhooks, with two boards and a real receiver.</summary>
+[Trait("Run", "slow")]
 public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<WebhookStages>
 {
     private const string Script = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";
@@ -34,7 +35,7 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
     private static readonly string[] Unknown = ["everything"],
         Narrow = ["read", "write", "moderate"];
 
-    [Theory, Trait("Run", "slow")]
+    [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task A_receiver_gets_each_event_once_in_order_and_signed(string engine)
     {
@@ -107,7 +108,7 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
         Assert.Equal(10, receiver.Deliveries.Select(t => t.Id).Distinct().Count());
     }
 
-    [Theory, Trait("Run", "slow")]
+    [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Private_places_leave_no_trace_in_deliveries_and_hold_no_event_up(string engine)
     {
@@ -167,7 +168,7 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
         Assert.Equal(JsonValueKind.Null, page.GetProperty("next").ValueKind);
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task The_job_fails_while_results_cannot_be_saved_and_loses_no_event()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -191,7 +192,7 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
         Assert.Single(receiver.Deliveries.DistinctBy(delivery => delivery.Id));
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task An_event_that_was_not_accepted_is_sent_again_with_the_same_id()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -235,7 +236,7 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
         );
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task A_receiver_that_is_down_for_long_keeps_its_webhook_and_all_events_and_the_owner_is_told()
     {
         const string Failed = "The last delivery to the webhook at 127.0.0.1 failed";
@@ -404,7 +405,7 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
         Assert.False(inside.Pending());
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task A_secret_is_shown_once_and_stored_encrypted_and_signs_together_with_the_next_one()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
@@ -469,7 +470,7 @@ public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<W
         Delivery Test() => receiver.Deliveries.Last(t => t.Type == "test");
     }
 
-    [Fact, Trait("Run", "slow")]
+    [Fact]
     public async Task Only_administrators_can_manage_webhooks()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
