@@ -34,7 +34,7 @@ internal sealed class GuestPage
         var headers = context.Response.Headers;
         Status = context.Response.StatusCode;
         _linked = wanted.At is { } at && context.Features.Get<LinkedPosts>() is { } linked && linked.Posts.Contains(at) ? linked : null;
-        var (parts, gaps) = Split(html, _linked?.TextsOf(wanted.At!.Value) ?? []);
+        var (parts, placeholders) = Split(html, _linked?.TextsOf(wanted.At!.Value) ?? []);
         // A page with a form has said that it must not be stored. What follows from the address needs no hash.
         if (Status == StatusCodes.Status200OK && headers.CacheControl.Count == 0)
         {
@@ -49,7 +49,7 @@ internal sealed class GuestPage
         Bytes = EntryBytes + (_linked is null ? 0 : _linked.Bytes + (LinkBytes * _linked.Posts.Count));
         if (IsKnownTo(context.Request))
             return;
-        if (wanted.AcceptsGzip && !html.IsEmpty && gaps.Count == 0)
+        if (wanted.AcceptsGzip && !html.IsEmpty && placeholders.Count == 0)
         {
             var file = GzipPart.FileOf(html.Span, isQuick: !isRenewed);
             _bodyOf = Always(file);
@@ -58,12 +58,12 @@ internal sealed class GuestPage
         else if (wanted.AcceptsGzip && !html.IsEmpty)
         {
             var compressed = parts.ConvertAll(part => GzipPart.Compress(part.Span, isQuick: !isRenewed));
-            _bodyOf = Joining(compressed, gaps, text => GzipPart.Store(text), JoinGzip);
+            _bodyOf = Joining(compressed, placeholders, text => GzipPart.Store(text), JoinGzip);
             Bytes += GzipPart.SizeOf(compressed);
         }
         else
         {
-            _bodyOf = Joining(parts.ConvertAll(part => part.ToArray()), gaps, text => text, JoinPlain);
+            _bodyOf = Joining(parts.ConvertAll(part => part.ToArray()), placeholders, text => text, JoinPlain);
             Bytes += html.Length;
         }
     }
@@ -106,10 +106,10 @@ internal sealed class GuestPage
 
     private bool IsKnownTo(HttpRequest request) => _tag is not null && PageTag.IsKnown(request, _tag);
 
-    /// <returns>What is around these texts, and for each gap the index of its text.</returns>
-    private static (List<ReadOnlyMemory<byte>> Parts, List<int> Gaps) Split(ReadOnlyMemory<byte> html, string[] texts)
+    /// <returns>What is around these texts, and for each placeholder the index of its text.</returns>
+    private static (List<ReadOnlyMemory<byte>> Parts, List<int> Placeholders) Split(ReadOnlyMemory<byte> html, string[] texts)
     {
-        var (parts, gaps) = (new List<ReadOnlyMemory<byte>>(), new List<int>());
+        var (parts, placeholders) = (new List<ReadOnlyMemory<byte>>(), new List<int>());
         var wanted = Array.ConvertAll(texts, Encoding.UTF8.GetBytes);
         while (true)
         {
@@ -119,15 +119,20 @@ internal sealed class GuestPage
                     (end, found) = (at, i);
             parts.Add(html[..end]);
             if (found < 0)
-                return (parts, gaps);
-            gaps.Add(found);
+                return (parts, placeholders);
+            placeholders.Add(found);
             html = html[(end + wanted[found].Length)..];
         }
     }
 
-    private Func<Guid, byte[]> Joining<TPart>(List<TPart> parts, List<int> gaps, Func<byte[], TPart> encode, Func<List<TPart>, byte[]> join)
+    private Func<Guid, byte[]> Joining<TPart>(
+        List<TPart> parts,
+        List<int> placeholders,
+        Func<byte[], TPart> encode,
+        Func<List<TPart>, byte[]> join
+    )
     {
-        if (gaps.Count == 0)
+        if (placeholders.Count == 0)
             return Always(join(parts));
         var known = new ConcurrentDictionary<Guid, List<TPart>>();
         return post => join(known.GetOrAdd(post, Fill));
@@ -135,7 +140,7 @@ internal sealed class GuestPage
         List<TPart> Fill(Guid post)
         {
             var texts = Array.ConvertAll(_linked!.TextsOf(post), text => encode(Encoding.UTF8.GetBytes(text)));
-            return [.. parts.Zip(gaps).SelectMany(each => new[] { each.First, texts[each.Second] }), parts[^1]];
+            return [.. parts.Zip(placeholders).SelectMany(each => new[] { each.First, texts[each.Second] }), parts[^1]];
         }
     }
 

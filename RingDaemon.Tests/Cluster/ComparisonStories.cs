@@ -1,3 +1,4 @@
+using Connect.LoadTests.Evaluation;
 using Connect.LoadTests.Failures.FarApart;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.OtherSystems.Comparison;
@@ -93,5 +94,23 @@ public sealed class ComparisonStories
         var before = await cluster.Ring.Nodes[0].CountAsync("post", Cancel);
         Assert.Equal(3 * FormReplies.Replies, (await FormReplies.RunAsync(cluster.Ring, Cancel)).Count);
         Assert.Equal(before + 1 + (3 * (FormReplies.Replies + 1)), await cluster.Ring.Nodes[0].CountAsync("post", Cancel));
+    }
+
+    [Fact]
+    public async Task A_burst_of_posts_is_acknowledged_and_all_nodes_end_equal()
+    {
+        using var place = new RingPlace(Engine.MariaDB);
+        await using var cluster = new ConnectCluster(Engine.MariaDB, place.Port);
+        await cluster.StartAsync(Cancel);
+        var before = cluster.Ledger.Acknowledged.Count;
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(client => SendAsync(cluster.Nodes[client % cluster.Nodes.Count])));
+        Assert.NotNull((await ServerChecksums.RunAsync(cluster.Ring, Task.CompletedTask)).EqualAfter);
+        Assert.Equal((before + 300, 0), (cluster.Ledger.Acknowledged.Count, await cluster.LostAsync(cluster.Nodes, Cancel)));
+
+        static async Task SendAsync(ClusterNode node)
+        {
+            for (var post = 0; post < 10; post++)
+                await node.WriteAsync();
+        }
     }
 }
