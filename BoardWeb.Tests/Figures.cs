@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests;
 
-/// <summary>Measurements without a claim. Run them with <c>BoardWeb.Tests -explicit only -showLiveOutput</c>.</summary>
+/// <summary>Measurements without a claim. Run them with <c>BoardWeb.Tests -explicit only -class '*.Figures' -showLiveOutput</c>.</summary>
 public sealed class Figures(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory(Explicit = true), Trait("Run", "slow")]

@@ -68,7 +68,7 @@ public sealed class Server : IAsyncDisposable
     public static async Task<Server> StartAsync(Engine engine) =>
         await StartCopyAsync(engine, await Templates.GetOrAdd(engine, _ => new(() => MakeTemplateAsync(engine))).Value, init: "");
 
-    public void Signal(string name) => Process.Start("/bin/kill", ["-" + name, _process.Id.ToString()]).WaitForExit();
+    public void Signal(string name) => Process.Start("/bin/sh", ["-c", $"kill -{name} {_process.Id}"]).WaitForExit();
 
     public async ValueTask DisposeAsync()
     {

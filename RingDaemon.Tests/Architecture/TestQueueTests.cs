@@ -161,7 +161,7 @@ public sealed class TestQueueTests : IDisposable
                 DisplayName = $"{Stories}{name}.{method}",
                 Class = Stories + name,
                 Method = method,
-                Traits = JsonNode.Parse("""{"Needs": ["idle machine"]}"""),
+                Traits = JsonNode.Parse("""{"Run": ["all"], "Needs": ["idle machine"]}"""),
             }
         );
         if (past is not null)

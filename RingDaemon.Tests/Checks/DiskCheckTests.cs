@@ -63,7 +63,7 @@ public sealed class DiskCheckTests
     public void The_disk_of_the_state_folder_is_still_reported_when_it_is_full() =>
         Assert.Equal("0 MiB are free in /state", Assert.Single(CheckOf().Judge("/state", new(40 * GiB, 0)).Warnings).Reason);
 
-    [Fact]
+    [Fact, Trait("Run", "slow")]
     public async Task The_inodes_of_a_real_disk_are_counted_and_two_folders_on_it_get_one_warning()
     {
         using var folder = new TemporaryFolder();

@@ -18,7 +18,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>, Trait("Run", "slow")]
+[Collection<MariaDbRing>]
 public sealed class MariaDbRingStories(MariaDbRing ring) : RingStories(ring);
 
 [Collection<MySqlRing>, Trait("Run", "all")]
