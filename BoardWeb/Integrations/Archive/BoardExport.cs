@@ -221,7 +221,7 @@ public sealed class BoardExport(
         ValueTask LineAsync(JsonObject line) => output.WriteAsync(Encoding.UTF8.GetBytes(line.ToJsonString() + "\n"), cancel);
     }
 
-    private (IReadOnlyList<NewRow>, Guid?) Page(DbConnection connection, Table table, string which, Guid after, Guid? author)
+    private static (IReadOnlyList<NewRow>, Guid?) Page(DbConnection connection, Table table, string which, Guid after, Guid? author)
     {
         var until =
             author is null || table.Owner == "id"
