@@ -16,9 +16,9 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>One ring for all stories of a collection, which run one after the other: <c>[Collection&lt;MariaDbRing&gt;]</c>. Different
-/// collections run in parallel.</summary>
-[CollectionDefinition]
+/// <summary>One ring for all stories of a collection, which run one after the other: <c>[Collection&lt;MariaDbRing&gt;]</c>. It
+/// starts after the other quick tests, because <see cref="RingPlace"/> sets variables that they would read too.</summary>
+[CollectionDefinition(DisableParallelization = true)]
 public sealed class MariaDbRing() : TestRing(Engine.MariaDB), ICollectionFixture<MariaDbRing>;
 
 /// <inheritdoc cref="MariaDbRing"/>
