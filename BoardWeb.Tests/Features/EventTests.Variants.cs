@@ -28,8 +28,22 @@ public sealed partial class EventTests
     [InlineData("EST", "America/New_York")]
     [InlineData("mst", "America/Denver")]
     [InlineData("GMT", "Europe/London")]
-    public void The_form_asks_for_a_city_instead_of_a_zone_that_hides_summer_time(string zone, string city) =>
+    public void The_form_and_the_API_ask_for_a_city_instead_of_a_zone_that_hides_summer_time(string zone, string city)
+    {
+        var ofDate = new EventDateBody(null, null) { TimeZone = zone };
         Assert.Contains(city, new EventForm("2030-05-08", "09:00", "", "", zone, "").Read().Refusal!.Reason);
+        Assert.Contains(city, new EventBody(Saturday, TimeZone: zone).Read(null, NewYear).Refusal!.Reason);
+        Assert.Contains(city, ofDate.Read(Weekly, Weekly.Day, NewYear).Refusal!.Reason);
+    }
+
+    [Theory, InlineData("2030-01-11"), InlineData("2030-01-13")]
+    public void A_date_over_midnight_keeps_its_length_when_only_its_day_is_changed(string day)
+    {
+        var form = new EventForm("2030-01-05", "22:00", "", "02:00", "Berlin", "") { Repeats = "weekly" };
+        var date = form.Read().Body!.Read(null, NewYear).Plan!.On(new(2030, 1, 12));
+        var moved = (EventForm.Of(date) with { Day = day }).Read().Body!;
+        Assert.Equal(TimeSpan.FromHours(4), moved.EndsAt - moved.StartsAt);
+    }
 
     [Fact]
     public void Past_dates_keep_their_days_times_places_and_states_through_several_changes()

@@ -41,10 +41,14 @@ public sealed record EventBody(
     public string? Scope { get; init; }
 
     /// <summary>Browsers report former names, such as <c>Asia/Calcutta</c>, which many systems do not have.</summary>
-    internal static (string Name, string? Fault) ReadZone(string? typed) =>
-        TimeZones.Read(typed) is { Fault: null } known
+    internal static (string Name, string? Fault) ReadZone(string? typed)
+    {
+        if (WhyAmbiguous(typed) is { } ambiguous)
+            return ("", ambiguous);
+        return TimeZones.Read(typed) is { Fault: null } known
             ? known
             : TimeZones.Read(TzdbDateTimeZoneSource.Default.CanonicalIdMap.TryGetValue(typed!, out var current) ? current : typed);
+    }
 
     /// <param name="before">The event that it replaces. Only that one can be in the past.</param>
     /// <returns>Either the plan or a refusal.</returns>
@@ -87,6 +91,16 @@ public sealed record EventBody(
         string? FaultOf(DateTimeOffset? time) =>
             time < now.AddYears(-MaxYears) || time > now.AddYears(MaxYears) ? T["Events.TooFar", MaxYears] : null;
     }
+
+    /// <summary>People mean the time of a city, but the zones with these names have no summer time. Null for other names.</summary>
+    private static string? WhyAmbiguous(string? zone) =>
+        zone?.Trim().ToUpperInvariant() switch
+        {
+            "EST" => T["Events.ZoneAmbiguous", "EST", "America/New_York"],
+            "MST" => T["Events.ZoneAmbiguous", "MST", "America/Denver"],
+            "GMT" => T["Events.ZoneAmbiguous", "GMT", "Europe/London"],
+            _ => null,
+        };
 
     /// <summary>Null if the repetition fits the first date.</summary>
     private static Refusal? RefusalOf(EventPlan plan) =>

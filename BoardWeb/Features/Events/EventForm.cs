@@ -43,9 +43,11 @@ public sealed record EventForm(string Day, string Start, string LastDay, string 
 
     public static EventForm Of(EventPlan plan)
     {
-        var (first, last) = (Times.Day(plan.Local(plan.StartsAt)), Times.Day(plan.Local(plan.EndsAt ?? plan.StartsAt)));
+        var (start, end) = (plan.Local(plan.StartsAt), plan.Local(plan.EndsAt ?? plan.StartsAt));
+        // An end within a day needs no day of its own, so it follows when the first day is changed.
+        var last = end - start < TimeSpan.FromDays(1) ? "" : Times.Day(end);
         var zone = plan.IsAllDay ? "" : plan.KnownZone.Id;
-        return new(first, ClockOf(plan.StartsAt), last == first ? "" : last, ClockOf(plan.EndsAt), zone, plan.Place)
+        return new(Times.Day(start), ClockOf(plan.StartsAt), last, ClockOf(plan.EndsAt), zone, plan.Place)
         {
             Repeats = plan.Repeats?.Kind ?? "",
             Weeks = plan.Repeats?.Weeks.ToString(CultureInfo.InvariantCulture) ?? "",
@@ -61,8 +63,8 @@ public sealed record EventForm(string Day, string Start, string LastDay, string 
         var isAllDay = Start.Length == 0;
         if (Day.Length == 0 || (isAllDay && End.Length > 0))
             return Invalid(T["Events.StartMissing"]);
-        var (name, unknown) = EventBody.ReadZone(isAllDay ? "" : Zone);
-        if (((isAllDay ? null : WhyAmbiguous(Zone)) ?? unknown) is { } fault)
+        var (name, fault) = EventBody.ReadZone(isAllDay ? "" : Zone);
+        if (fault is not null)
             return Invalid(fault);
         var until = End.Length > 0 || isAllDay ? End : "23:59";
         var hasEnd = (LastDay + End).Length > 0;
@@ -78,16 +80,6 @@ public sealed record EventForm(string Day, string Start, string LastDay, string 
 
         static (EventBody?, Refusal?) Invalid(string why) => (null, Refusal.Invalid("startsAt", why));
     }
-
-    /// <summary>People mean the time of a city, but the zones with these names have no summer time. Null for other names.</summary>
-    private static string? WhyAmbiguous(string zone) =>
-        zone.Trim().ToUpperInvariant() switch
-        {
-            "EST" => T["Events.ZoneAmbiguous", "EST", "America/New_York"],
-            "MST" => T["Events.ZoneAmbiguous", "MST", "America/Denver"],
-            "GMT" => T["Events.ZoneAmbiguous", "GMT", "Europe/London"],
-            _ => null,
-        };
 
     private static DateTime? Parse(string day, string clock) =>
         DateTime.TryParseExact($"{day} {clock}".Trim(), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
