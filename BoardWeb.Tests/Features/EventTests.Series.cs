@@ -133,7 +133,8 @@ public sealed partial class EventTests
         await ann.Browser.SendAsync("#answer", ("answer", "going"));
         await ann.Browser.SendAsync($"#date-{days[2]}", ("state", "cancelled"));
 
-        var after = (await ReadCalendarAsync(ann, "/events.ics")).Where(each => $"{each!["summary"]}" == title).ToList();
+        var after = (await ReadCalendarAsync(ann, "/events.ics")).Where(each => $"{each!["summary"]}".EndsWith(title)).ToList();
+        Assert.Equal([title, title, $"Cancelled: {title}"], after.Select(each => $"{each!["summary"]}"));
         Assert.Equal(
             days.Zip(["12 h CONFIRMED", "11 h CONFIRMED", "12 h CANCELLED"], (day, rest) =>
                 $"{day} 01:00:00 to {day} 13:00:00, {rest} Shed"
@@ -146,7 +147,7 @@ public sealed partial class EventTests
         Assert.DoesNotContain("going", cancelled.TextContent);
         Assert.DoesNotContain("Add to calendar", cancelled.TextContent);
         Assert.Matches(
-            "Shed · every Sunday, until .* · then: .* · cancelled: ",
+            "Shed · every Sunday, until .* \\(Europe/Berlin\\) · then: .* · cancelled: ",
             (await ann.Browser.GoAsync($"/t/{listed[0]!["topic"]}")).QuerySelector("event-card")!.TextContent
         );
 

@@ -48,6 +48,8 @@ public sealed partial class BrowserTests
         await Assertions.Expect(guest.Locator("event-card")).ToContainTextAsync("1 going");
         Assert.Matches("8 May.*9:00.*11:00$", await page.Locator(".event-time").InnerTextAsync());
         Assert.Matches("7 May.*21:00.*23:00$", await guest.Locator(".event-time").InnerTextAsync());
+        await Assertions.Expect(guest.Locator(".event-zone")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Locator(".event-zone")).ToBeHiddenAsync();
         await page.Locator("[data-answer=cannot]").PressAsync("Enter");
         await Assertions.Expect(guest.Locator("event-card")).ToContainTextAsync("0 going, 1 cannot");
         await CheckAsync(page, "event-topic");

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.Node.Database;
@@ -99,7 +100,7 @@ internal static partial class CalendarFiles
 
     private static CalendarEvent EntryOf(ListedEvent listed, Uri root)
     {
-        var (plan, changed, link) = (listed.Date, Uuid7.TimeOf(listed.Event.Version), new Uri(root, listed.Post.Address));
+        var (plan, changed, link) = (listed.Date, ChangedAt(listed), new Uri(root, listed.Post.Address));
         var end = plan.IsAllDay ? (plan.EndsAt ?? plan.StartsAt).AddDays(1) : plan.EndsAt;
         return new()
         {
@@ -109,7 +110,8 @@ internal static partial class CalendarFiles
             DtStamp = new(changed.UtcDateTime),
             DtStart = TimeOf(plan.StartsAt),
             DtEnd = end is null ? null : TimeOf(end.Value),
-            Summary = TextOf(listed.Topic.Title),
+            // Outlook ignores the status.
+            Summary = TextOf(plan.IsCancelled ? T["Events.SubjectCancelled", listed.Topic.Title] : listed.Topic.Title),
             Location = plan.Place.Length == 0 ? null : TextOf(plan.Place),
             Description = link.AbsoluteUri,
             Url = link,
@@ -117,6 +119,14 @@ internal static partial class CalendarFiles
         };
 
         CalDateTime TimeOf(DateTimeOffset at) => plan.IsAllDay ? new(DateOnly.FromDateTime(at.UtcDateTime)) : new(at.UtcDateTime);
+    }
+
+    /// <summary>An entry also shows the title of its topic and the address of its post, and returns when that is restored.</summary>
+    private static DateTimeOffset ChangedAt(ListedEvent listed)
+    {
+        var (post, topic) = (listed.Post.State, listed.Topic.State);
+        Guid?[] rows = [listed.Event.Version, topic[DecisionProperty.Title]?.Id, post.Move?.Id, post.Restoration?.Id];
+        return rows.OfType<Guid>().Max(Uuid7.TimeOf);
     }
 
     /// <summary>An event that begins to repeat keeps its entry as one of the dates.</summary>

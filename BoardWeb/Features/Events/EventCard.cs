@@ -133,6 +133,13 @@ public static class EventCard
             html.Add($"<bdi>{view.Date.Place}</bdi>{(plan.Repeats is null ? "" : " · ")}");
         var rule = plan.Repeats?.InWords(plan.Day);
         html.Add($"{(view.Date.Differs ? T["Events.Otherwise", rule] : rule)}");
+        // The weekday of a repetition can be another one for the reader. events.js names the zone if their clock differs.
+        if (plan is { Repeats: not null, IsAllDay: false })
+        {
+            var minutes = (int)plan.KnownZone.GetUtcOffset(view.Date.StartsAt).TotalMinutes;
+            html.Add($"<span class=\"event-zone\" data-offset=\"{minutes.ToString(CultureInfo.InvariantCulture)}\" hidden>");
+            html.Add($" ({plan.KnownZone.Id})</span>");
+        }
         if (view.Following is { } following)
             AddDates(T["Events.Following"], [following]);
         AddDates(T["Events.CancelledDates"], view.Cancelled.Items);

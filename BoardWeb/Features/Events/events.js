@@ -37,6 +37,8 @@ customElements.define('event-card', class extends HTMLElement {
       const weekday = format({ weekday: 'long' }).format(first);
       time.textContent = hasTime ? `${weekday}, ${format({ timeStyle: 'short' }).formatRange(first, last)}` : weekday;
     } else time.textContent = format({ dateStyle: 'full', timeStyle: hasTime ? 'short' : undefined }).formatRange(first, last);
+    const ofRule = this.querySelector('.event-zone');
+    if (ofRule instanceof HTMLElement) ofRule.hidden = Number(ofRule.dataset.offset) === -first.getTimezoneOffset();
   }
 });
 
