@@ -34,4 +34,27 @@ public sealed partial class RideTests
             return $"{message.What} {message.Title}";
         }
     }
+
+    [Fact, Trait("Run", "slow")]
+    public async Task A_notification_keeps_its_departure_and_a_passenger_who_has_lost_the_channel_gets_none()
+    {
+        using var channel = await CreateAsync(ring, "rides");
+        using var staff = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        var ride = await OfferAsync(channel, "Köln", "Bonn", $"{Day}T09:00", 2);
+        foreach (var passenger in new[] { channel.Member, staff.Api })
+            await JsonAsync(passenger.PutAsync($"{ride}/seat", null));
+        await JsonAsync(channel.Admin.PatchAsJsonAsync(ride, new { departure = $"{Day}T07:00" }));
+        var first = Assert.Single(await TextsAsync(staff.Api, 1));
+        await TextsAsync(channel.Member, 1);
+
+        await JsonAsync(channel.Admin.PatchAsJsonAsync($"/api/v1/channels/{channel.Slug}", new { audience = "moderators" }));
+        await JsonAsync(channel.Admin.PatchAsJsonAsync(ride, new { departure = $"{Day}T06:00" }));
+        await TextsAsync(staff.Api, 2);
+        await JsonAsync(channel.Admin.DeleteAsync(ride));
+
+        var texts = await TextsAsync(staff.Api, 3);
+        Assert.EndsWith($"cancelled: From Köln to Bonn, {Shown(Day, 6)}", texts[0]);
+        Assert.Equal(first, texts[2]);
+        Assert.Single(await TextsAsync(channel.Member, 1));
+    }
 }

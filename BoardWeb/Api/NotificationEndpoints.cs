@@ -95,6 +95,7 @@ internal static class NotificationEndpoints
             .AddSingleton<ChannelLevels>()
             .AddSingleton<UnmutedTopics>()
             .AddSingleton<Commitments>()
+            .AddSingleton<CommitmentEnds>()
             .AddSingleton<NotificationScopes>();
         services.AddSingleton<ParticipantHistory>().AddSingleton<Inbox>().AddSingleton<ModeratorMessages>();
         services.AddSingleton(Participants.Invitation).AddSingleton<MovedReaders>().AddSingleton<MovedReplies>();

@@ -38,7 +38,7 @@ public sealed class ModerationLog(BoardDatabase database, DecisionReader decisio
     private static readonly string IsListed = $"""
         {ValidId.Is("x.id")} AND NOT {Conversations.Is("x.subject_id")} AND NOT ({IsAboutUnusedFile})
           AND NOT ({ErasureSql.EndsInternalText}) AND NOT (x.property = '{Erasure.Property}' AND x.value = '{Erasure.Title}')
-          AND x.property NOT IN ('{EntryKinds.Founded}', '{NewcomerKinds.Consent}', '{ThemeKinds.BannerClosed}')
+          AND x.property NOT IN ('{EntryKinds.Founded}', '{EntryKinds.Upgraded}', '{NewcomerKinds.Consent}', '{ThemeKinds.BannerClosed}')
           AND NOT (x.property = '{DecisionProperty.Version}' AND {Conversations.Contain("x.subject_id")})
           AND NOT ({IdMarks.IsDerived("x.id")} AND (x.property IN ('{DecisionProperty.Review}', '{DecisionProperty.Refused}')
             OR x.property = '{DecisionProperty.Role}' AND x.value = '{Roles.Reader}'))

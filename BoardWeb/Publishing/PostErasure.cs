@@ -31,7 +31,13 @@ public sealed record ErasurePlan(
 /// Erases posts permanently, while a deletion only hides them. The board's database account cannot change rows. So it records the erasure,
 /// which hides the post immediately, and the daemon of each node deletes the text when the record arrives (docs/adr/0024).
 /// </summary>
-public sealed class PostErasure(BoardDatabase database, FileReader files, Reports reports, WriteBatcher writes)
+public sealed class PostErasure(
+    BoardDatabase database,
+    FileReader files,
+    Reports reports,
+    WriteBatcher writes,
+    IEnumerable<IErasingStep> steps
+)
 {
     /// <summary>The number of ids in one query. The versions of a post can name any number of files, also ones that do not exist.</summary>
     private const int FilesAtOnce = 500;
@@ -89,6 +95,8 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
     {
         var author = Identity.AccountOf(by)!.Value;
         var closing = await reports.PlanClosingAsync(post.Id, by);
+        foreach (var step in steps)
+            await step.BeforeAsync([post.Id, .. plan.Copies], author, CancellationToken.None);
         return await writes.WriteAsync(
             new(next =>
                 [

@@ -16,9 +16,13 @@ public static class EntryKinds
         Contact = "board-contact",
         Owner = "board-owner",
         Founded = "board-founded",
+        Upgraded = "board-upgraded",
         Invitation = "invitation",
         InvitationUsed = "invitation-used",
         InvitationsRevoked = "board-invitations";
+
+    /// <summary>The first schema step of a release that tells people when their events and assignments are taken away.</summary>
+    public const int UpgradedStep = 30;
 
     /// <summary>The subject of all decisions on the board itself.</summary>
     public static readonly Guid Board = new("00000000-0000-7000-8000-626f61726400");
@@ -71,6 +75,13 @@ public static class EntryKinds
             new(Owner, Right.ChangeSettings, Values.Opening) { Log = _ => Line.Of("Log.Owner"), Undo = Undo.Never },
             // The schema step with which the ring was created. It chooses defaults, and is in no log or export.
             new(Founded, Right.ChangeSettings, Values.Text) { Log = SettingKinds.Changed, Undo = Undo.Needless },
+            // The time at which an older ring got that release. It is in no log or export either.
+            new(Upgraded, Right.ChangeSettings, Values.Text)
+            {
+                Log = SettingKinds.Changed,
+                Undo = Undo.Needless,
+                Step = UpgradedStep,
+            },
             new(Invitation, Right.Invite, Values.Permission)
             {
                 Log = d => d.IsEmpty ? Line.Of("Log.InvitationRevoked") : Line.Of("Log.InvitationCreated"),

@@ -23,7 +23,9 @@ public static partial class CoreTables
         Place = Place.Subject("subject_id"),
         Export = new("decision")
         {
-            Where = $"NOT ({ErasureSql.EndsInternalText}) AND x.property NOT IN ('{EntryKinds.Founded}', '{SpamKinds.Akismet}')",
+            Where =
+                $"NOT ({ErasureSql.EndsInternalText}) "
+                + $"AND x.property NOT IN ('{EntryKinds.Founded}', '{EntryKinds.Upgraded}', '{SpamKinds.Akismet}')",
         },
         Erasure =
         [

@@ -9,7 +9,13 @@ namespace Connect.BoardWeb.Features.Closing;
 
 /// <summary>Erases the posts, titles and files that closed accounts have left, with the rows that an administrator's erasure has. So pages
 /// need not look up the author, and the daemons erase the same rows. It writes nothing for what is erased already.</summary>
-public sealed class Remains(ClosedAccounts accounts, WriteBatcher writes, MergedAccounts merged, IEnumerable<IClosingStep> steps)
+public sealed class Remains(
+    ClosedAccounts accounts,
+    WriteBatcher writes,
+    MergedAccounts merged,
+    IEnumerable<IClosingStep> steps,
+    IEnumerable<IErasingStep> erasingSteps
+)
 {
     /// <summary>The number of erasures in one transaction.</summary>
     private const int ErasedAtOnce = 200;
@@ -79,6 +85,10 @@ public sealed class Remains(ClosedAccounts accounts, WriteBatcher writes, Merged
     {
         await foreach (var found in accounts.FindAsync(table, authors, which, cancel))
         foreach (var some in found.Chunk(ErasedAtOnce))
+        {
+            foreach (var step in table == CoreTables.Post ? erasingSteps : [])
+                await step.BeforeAsync([.. some.Select(row => row.Id)], Guid.Empty, cancel);
             await writes.WriteAsync(new(next => [.. some.SelectMany(row => rowsOf(next, row.Id, row.Author))]));
+        }
     }
 }

@@ -6,11 +6,14 @@ namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>A notification that somebody must get.</summary>
 /// <param name="Since">With the kind, the event and the person, it names the cause.</param>
-/// <param name="Day">The date that it is about, or null. A change has one only if it has taken that date from the person.</param>
+/// <param name="Day">The date that it is about, or null. A change has one only if it has taken that date from the person, and
+/// a cancellation only if the event is erased.</param>
 internal sealed record DueNotice(NoticeKind Kind, Guid To, DateTimeOffset Since, DateOnly? Day = null)
 {
     /// <summary>People who have muted the topic must not come in vain, or stay away from a date that takes place after all.</summary>
     public bool IgnoresMute { get; init; } = Kind == EventNotices.Cancelled || (Day is not null && Kind != EventNotices.DateReminder);
+
+    private bool IsOfAllDates => Kind == EventNotices.Changed || Kind == EventNotices.Cancelled;
 
     /// <summary>The same on all nodes. An event that begins to repeat sends no second reminder, and a change is one cause for all
     /// dates.</summary>
@@ -19,7 +22,7 @@ internal sealed record DueNotice(NoticeKind Kind, Guid To, DateTimeOffset Since,
             Since,
             Kind == EventNotices.DateReminder
                 ? $"{EventNotices.Reminder.Name} {eventKey} {To}"
-                : $"{Kind.Name}{Repetition.TextOf(Kind == EventNotices.Changed ? null : Day)} {eventKey} {To}"
+                : $"{Kind.Name}{Repetition.TextOf(IsOfAllDates ? null : Day)} {eventKey} {To}"
         );
 }
 
@@ -27,7 +30,7 @@ internal sealed record DueNotice(NoticeKind Kind, Guid To, DateTimeOffset Since,
 internal static class DueNotices
 {
     /// <summary>Several corrections in a row cause one notification.</summary>
-    public static readonly TimeSpan AfterChange = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan AfterChange = CommitmentEnd.Delay;
 
     /// <summary>The time from a reminder to the start. The second is for people who answered after the first.</summary>
     private static readonly TimeSpan Early = TimeSpan.FromHours(24),

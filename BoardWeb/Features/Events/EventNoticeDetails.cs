@@ -1,74 +1,87 @@
-using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Languages;
+using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Reading.Notifications;
-using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Features.Events;
 
-/// <summary>Adds the title, the time and the place to notifications, as far as the reader can see them now.</summary>
-internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, MovedPlaces moved, BoardDatabase database, TimeProvider time)
-    : INoticeDetails
+/// <summary>Adds the <see cref="NoticeWords"/> to notifications. A reader who gets only the placeholder of the post or its topic learns the
+/// time, but no words.</summary>
+/// <remarks>The topic of a notice about an event is its account, and the post is its cause.</remarks>
+internal sealed class EventNoticeDetails(
+    PostReader posts,
+    TopicReader topics,
+    TopicDirectory directory,
+    MovedPlaces moved,
+    BoardDatabase database
+) : INoticeDetails, INoticeTimes
 {
-    public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
-    {
-        if (items.Select(PostOf).OfType<Guid>().ToHashSet() is not { Count: > 0 } ids)
-            return items;
-        var found = await posts.FindAsync(ids, user, cancel);
-        foreach (var id in ids.Where(id => found.GetValueOrDefault(id)?.IsDeleted != false))
-            if (await moved.FindShownAsync(id, user, cancel) is { } copy)
-                found[id] = copy;
-        var places = await topics.FindAsync([.. found.Values.Select(post => post.Topic).Distinct()], user, cancel);
-        Guid[] changed = [.. items.Where(IsChange).Select(PostOf).OfType<Guid>().Distinct().Where(found.ContainsKey)];
-        var all = changed.Length == 0 ? null : await database.ReadAsync(c => History.Read(c, changed), cancel);
-        return (await WithDaysAsync(items, cancel)).ConvertAll(Described);
-
-        Notification Described(Notification item)
-        {
-            if (!found.TryGetValue(PostOf(item) ?? Guid.Empty, out var post) || places.Find(t => t.Id == post.Topic) is not { } topic)
-                return item;
-            var plan = PostEvent.Of(post)?.Plan;
-            var history = plan is not null && IsChange(item) ? all?.Of(PostOf(item)!.Value) : null;
-            var resumes = item.Notice == EventNotices.Changed && history?.Resumes(item) == true;
-            var what = resumes ? T["Events.WasResumed"] : item.Notice!.Text();
-            if (history?.ChangesOf(item, plan!) is [_, ..] changes)
-                what += $" ({string.Join(", ", changes)})";
-            return item with
-            {
-                Title = topic.Title,
-                Subject = resumes ? T["Events.SubjectResumed", topic.Title] : SubjectOf(item, topic.Title, plan),
-                Details = plan is not null && WordsOf(item, plan) is { } words ? $"{what}: {words}" : null,
-            };
-        }
-    }
-
-    private static bool IsChange(Notification item) => item.Notice == EventNotices.Changed || item.Notice == EventNotices.DateChanged;
-
-    /// <summary>Null for a reminder.</summary>
-    private static string? SubjectOf(Notification item, string title, EventPlan? plan)
-    {
-        // A moved date is known by the day that it had before.
-        if (item.Day is { } day && item.Notice != EventNotices.Changed)
-        {
-            var known = item.Notice == EventNotices.DateChanged ? day : plan?.On(day).StartDay ?? day;
-            title = $"{title}, {Times.Date(new(known, TimeOnly.MinValue, TimeSpan.Zero))}";
-        }
-        return item.Notice switch
-        {
-            var kind when kind == EventNotices.Cancelled || kind == EventNotices.DateCancelled => T["Events.SubjectCancelled", title],
-            var kind when kind == EventNotices.DateRestored => T["Events.SubjectResumed", title],
-            _ => IsChange(item) ? T["Events.SubjectChanged", title] : null,
-        };
-    }
-
-    private static Guid? PostOf(Notification item) =>
+    /// <summary>Null unless it is about an event.</summary>
+    public static Guid? PostOf(Notification item) =>
         item.Kind.StartsWith("event-", StringComparison.Ordinal) && Guid.TryParse(item.Item, out var post) ? post : null;
 
-    /// <summary>The topic of a notice about an event is its account, and the post is its cause.</summary>
+    public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var dated = await WithDaysAsync(items, cancel);
+        var found = await WordsAsync(dated, user, cancel);
+        return dated.ConvertAll(item => found.TryGetValue(item.Id, out var of) ? Described(item, of.Words, of.Title) : item);
+
+        static Notification Described(Notification item, NoticeWords words, string? title) =>
+            item with
+            {
+                Title = title ?? item.Title,
+                Subject = words.SubjectOf(item, title),
+                Details = words.Text,
+            };
+    }
+
+    public async Task<Dictionary<Guid, NoticeTime>> OfAsync(
+        IReadOnlyList<Notification> items,
+        ClaimsPrincipal user,
+        CancellationToken cancel
+    ) =>
+        (await WordsAsync(items, user, cancel))
+            .Where(each => each.Value.Words.Time is not null)
+            .ToDictionary(each => each.Key, each => each.Value.Words.Time!);
+
+    /// <summary>By the id of the notification. The title is null if the reader cannot open the topic.</summary>
+    private async Task<Dictionary<Guid, (NoticeWords Words, string? Title)>> WordsAsync(
+        IReadOnlyList<Notification> items,
+        ClaimsPrincipal user,
+        CancellationToken cancel
+    )
+    {
+        if (items.Where(item => PostOf(item) is not null).ToList() is not [var first, ..] own)
+            return [];
+        var found = await FindAsync([.. own.Select(item => PostOf(item)!.Value)], user, cancel);
+        if (found.Count == 0)
+            return [];
+        var places = await topics.FindAsync([.. found.Values.Select(post => post.Topic).Distinct()], user, cancel);
+        var all = await database.ReadAsync(c => EventHistory.Read(c, [.. found.Keys], first.Topic), cancel);
+        return (
+            from item in own
+            join post in found on PostOf(item)!.Value equals post.Key
+            let title = places.Find(topic => topic.Id == post.Value.Topic)?.Title
+            select (item.Id, (NoticeWords.Of(item, post.Value, isShown: title is not null, all.Of(post.Key)), title))
+        ).ToDictionary();
+    }
+
+    /// <summary>The posts at their present places, if the reader gets at least a placeholder.</summary>
+    private async Task<Dictionary<Guid, PostView>> FindAsync(HashSet<Guid> ids, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var found = await posts.UncheckedAsync(ids, cancel);
+        var table = await directory.CurrentAsync(cancel);
+        foreach (var (id, post) in found.ToList())
+            if (post.State.Deleted is { IsMoveAway: true } && await moved.FindShownAsync(id, user, cancel) is { } copy)
+                found[id] = copy;
+            else if (!post.IsSeenBy(user) || !table.IsOpenTo(user, post.Topic))
+                found.Remove(id);
+        return found;
+    }
+
     private async Task<List<Notification>> WithDaysAsync(List<Notification> items, CancellationToken cancel)
     {
         if (items.FindAll(LacksDay) is not [var first, ..] dated)
@@ -77,45 +90,5 @@ internal sealed class EventNoticeDetails(PostReader posts, TopicReader topics, M
         return items.ConvertAll(item => LacksDay(item) ? item with { Day = days[item.Post].FirstOrDefault() } : item);
 
         static bool LacksDay(Notification item) => item is { Day: null, Notice: { } kind } && EventNotices.OfDates.Contains(kind);
-    }
-
-    /// <summary>Null if another event has followed the cancelled one.</summary>
-    private string? WordsOf(Notification item, EventPlan plan)
-    {
-        var now = time.GetUtcNow();
-        if (item.Day is { } day && item.Notice != EventNotices.Changed)
-            return plan.On(day).WhenAndWhere();
-        // A date with its own time or place would hide those of the series.
-        var usual = plan.DatesSince(now).FirstOrDefault(date => date.State == plan.State && !date.Differs);
-        var words = plan.InWords(usual ?? plan.Next(now));
-        if (item.Day is not null)
-            return T["Events.AnswerAgain", words];
-        return plan.IsCancelled || item.Notice != EventNotices.Cancelled ? words : null;
-    }
-
-    /// <summary>The rows of events, oldest first. The cause of a notice has the time of the row that it is about.</summary>
-    private sealed record History(List<StoredEvent> Versions, List<StoredVariant> Variants)
-    {
-        public static History Read(DbConnection connection, Guid[] posts) =>
-            new(EventTable.History(connection, posts), VariantTable.History(connection, posts));
-
-        public History Of(Guid post) => new(Versions.FindAll(row => row.Post == post), Variants.FindAll(row => row.Post == post));
-
-        public bool Resumes(Notification item) => EventChanges.Resumes(Versions, Versions.FindLastIndex(row => Caused(row.Id, item)));
-
-        public List<string> ChangesOf(Notification item, EventPlan plan)
-        {
-            if (item.Notice == EventNotices.Changed)
-                return [.. EventChanges.InWords(Versions, Versions.FindLastIndex(row => Caused(row.Id, item)))];
-            var rows = Variants.FindAll(row => !row.Variant.IsPast && row.Variant.Day == item.Day);
-            var at = rows.FindLastIndex(row => Caused(row.Id, item));
-            if (at < 0)
-                return [];
-            var (before, after) = EventChanges.OfDate(plan, rows, at);
-            // The reader may know only the usual time and place.
-            return [.. EventChanges.InWords(before, after).Union(EventChanges.InWords(plan.UsuallyOn(after.Day), after))];
-        }
-
-        private static bool Caused(Guid row, Notification item) => Uuid7.TimeOf(row) == Uuid7.TimeOf(item.Post);
     }
 }

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Data.Rows;
@@ -9,9 +8,9 @@ using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations;
+using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Events;
 
@@ -21,15 +20,16 @@ internal sealed class EventNotices(
     EventDirectory events,
     Attendance attendance,
     PostReader posts,
+    TopicReader topics,
     MovedPlaces moved,
-    AccountReader accounts,
-    ReaderTopics readers,
+    EventEndings endings,
+    NoticeWriter writer,
     TopicDirectory directory,
     BoardDatabase database,
     WriteBatcher writes,
     SenderSelection sender,
     TimeProvider time
-) : IJobSource
+) : IJobSource, IErasingStep
 {
     public static readonly NoticeKind Reminder = new("event-soon", () => T["Events.Title"], () => T["Events.Reminder"], AddressOf)
     {
@@ -46,51 +46,53 @@ internal sealed class EventNotices(
         DateChanged = Reminder with { Name = "event-move", Text = () => T["Events.DateWasChanged"] };
 
     /// <summary>The kinds that can have a <see cref="DueNotice.Day"/>.</summary>
-    public static readonly IReadOnlyList<NoticeKind> OfDates = [Changed, DateReminder, DateCancelled, DateRestored, DateChanged];
+    public static readonly IReadOnlyList<NoticeKind> OfDates = [Changed, Cancelled, DateReminder, DateCancelled, DateRestored, DateChanged];
 
-    /// <summary>The number of notifications in one query and one transaction.</summary>
-    private const int AtOnce = 200;
+    private const string JobName = "event reminders";
 
     /// <summary>A change can end a series at once. Those who answered for later dates are told within this time.</summary>
     private static readonly TimeSpan AfterEnd = TimeSpan.FromDays(7);
 
-    /// <summary>The events whose people have been told, with the version of their answers, and the day that decides who the
-    /// <see cref="Regulars"/> are.</summary>
-    private HashSet<(StoredEvent Event, long Answers, DateOnly? Coming)> _told = [];
+    /// <summary>The events whose people have been told, with the version of their answers, the day that decides who the
+    /// <see cref="Regulars"/> are, and whether their topic is hidden.</summary>
+    private HashSet<(StoredEvent Event, long Answers, DateOnly? Coming, bool? IsHidden)> _told = [];
 
-    public IEnumerable<Job> Jobs => [Job.Every("event reminders", TimeSpan.FromMinutes(1), RunAsync)];
+    public IEnumerable<Job> Jobs => [Job.Every(JobName, TimeSpan.FromMinutes(1), RunAsync)];
+
+    /// <summary>The daemons erase the answers at once, so people are told without the usual delay.</summary>
+    public async Task BeforeAsync(IReadOnlyCollection<Guid> erased, Guid by, CancellationToken cancel)
+    {
+        using var acting = Actor.OfJob(JobName).Begin();
+        await directory.CurrentAsync(cancel);
+        var now = time.GetUtcNow();
+        foreach (var stored in Recent(now).Where(each => erased.Contains(each.Post)))
+            await NotifyAsync(stored, now + DueNotices.AfterChange, eraser: by, cancel);
+    }
 
     private static string AddressOf(Guid account, string item) => Guid.TryParse(item, out var post) ? $"/p/{post}/event" : "/events";
 
-    private static IEnumerable<NewRow> Rows(Func<Guid> next, DueNotice due, Guid cause, Guid post)
-    {
-        yield return due.Kind.For(next(), due.To, cause).With("named", $"{post}");
-        if (due.Day is not null)
-            yield return new NewRow(next(), CoreTables.NoticeDate, [due.To, cause, Repetition.TextOf(due.Day)]);
-    }
+    private IEnumerable<StoredEvent> Recent(DateTimeOffset now) =>
+        events.Since(now).Union(events.Dated.Where(each => now < Uuid7.TimeOf(each.Id) + AfterEnd));
 
     private async Task RunAsync(CancellationToken cancel)
     {
         events.Turn();
         if (!sender.IsThisNode || writes.Closed is not null)
             return;
-        var (now, told) = (time.GetUtcNow(), new HashSet<(StoredEvent, long, DateOnly?)>());
-        var recent = events.Since(now).Union(events.Dated.Where(each => now < Uuid7.TimeOf(each.Id) + AfterEnd));
-        foreach (var stored in recent.Where(MayTell))
+        var (now, told) = (time.GetUtcNow(), new HashSet<(StoredEvent, long, DateOnly?, bool?)>());
+        foreach (var stored in Recent(now))
         {
-            var version = (stored, attendance.VersionOf(stored.Post), stored.Plan.DatesSince(now).FirstOrDefault()?.Day);
+            var coming = stored.Plan.DatesSince(now).FirstOrDefault()?.Day;
+            var version = (stored, attendance.VersionOf(stored.Post), coming, directory.Known.ListedEntryOf(stored.Topic)?.Hidden);
             if (!stored.IsPublic && !_told.Contains(version))
                 await CarryAsync(stored, cancel);
             var isSettled = Uuid7.TimeOf(stored.LastChange) + DueNotices.AfterChange <= now;
-            if ((isSettled && !_told.Contains(version)) || DueNotices.MayRemind(stored.Plan, now))
-                await NotifyAsync(stored, now, cancel);
+            if ((isSettled && !_told.Contains(version)) || (stored.IsPublic && DueNotices.MayRemind(stored.Plan, now)))
+                isSettled &= await NotifyAsync(stored, now, eraser: null, cancel);
             if (isSettled)
                 told.Add(version);
         }
         _told = told;
-
-        // People also learn of a cancellation if the post was deleted afterwards.
-        bool MayTell(StoredEvent each) => each.IsPublic || each.Plan.State != EventPlan.Planned || each.Plan.CancelledSince(now).Any();
     }
 
     /// <summary>A node can cancel an event while another one moves its post. Only the state follows, so no words get new readers.</summary>
@@ -128,17 +130,14 @@ internal sealed class EventNotices(
         rows.ElementAtOrDefault(rows.FindLastIndex(row => row.Plan.State == EventPlan.Planned) + 1);
 
     /// <summary>People must learn of a removal also if another event has followed at once.</summary>
-    private List<DueNotice> ReadDue(DbConnection connection, StoredEvent stored, DateTimeOffset now)
+    private List<DueNotice> ReadDue(DbConnection connection, StoredEvent stored, List<StoredAnswer> given, DateTimeOffset now)
     {
         var rows = EventTable.History(connection, stored.Post);
         var present = stored.Plan.State == EventPlan.Planned ? stored : EndOf(rows) ?? stored;
         present = present with { Plan = present.Plan.With(stored.Plan.Variants.Items) with { CancelledDays = stored.Plan.CancelledDays } };
         Guid[] dated = stored.Plan.IsDated ? [stored.Post] : [];
         var (changes, variants) = (SeriesTables.Changes(connection, dated), VariantTable.History(connection, dated));
-        var due = DueNotices
-            .For(attendance.Of(connection, [stored.Post]), present, changes, rows, variants, now)
-            .Where(notice => stored.IsPublic || notice.Kind == Cancelled || notice.Kind == DateCancelled)
-            .ToList();
+        var due = DueNotices.For(given, present, changes, rows, variants, now).ToList();
         var rounds = AnswerRounds.OfEvents.Read(connection, [stored.Post]);
         var earlier = rounds.Count > 0 ? attendance.OfEarlierRounds(connection, stored.Post) : [];
         foreach (var answers in earlier.GroupBy(answer => rounds.Find(round => RowOrder.IsAfter(round.Id, answer.Id))))
@@ -147,32 +146,30 @@ internal sealed class EventNotices(
         return due;
     }
 
-    private async Task NotifyAsync(StoredEvent stored, DateTimeOffset now, CancellationToken cancel)
+    /// <summary>Nobody hears of a post that is held, or that was removed as spam.</summary>
+    /// <param name="eraser">Null unless the post is about to be erased.</param>
+    /// <returns>False if its post or its topic was taken away a moment ago, so that people are told later.</returns>
+    private async Task<bool> NotifyAsync(StoredEvent stored, DateTimeOffset now, Guid? eraser, CancellationToken cancel)
     {
-        if (await posts.FindAsync(stored.Post, Viewer.Staff, cancel) is not { IsHeld: false, State.Deleted: not { IsMoveAway: true } } post)
-            return;
-        // The first notice of a cause is written, so one that names a lost date must come before the plain change.
-        var all =
-            from due in (await database.ReadAsync(c => ReadDue(c, stored, now), cancel)).Distinct()
-            orderby due.Day ?? DateOnly.MaxValue, due.IgnoresMute descending
-            select (Notice: due, Cause: due.CauseIn(PostEvent.KeyOf(post)));
-        foreach (var some in all.Chunk(AtOnce))
-        {
-            var sql = $"SELECT text_id FROM mention WHERE text_id IN ({EventTable.ListOf(some.Select(due => due.Cause))})";
-            var written = await database.ReadAsync(c => c.QueryOnce<byte[]>(sql), cancel);
-            var missing = some.ExceptBy(written.Select(Ids.Of), due => due.Cause).ToLookup(due => due.Notice.To);
-            var people = (await accounts.FindAsync([.. missing.Select(of => of.Key)], cancel)).Where(CanRead).ToList();
-            var chosen = await readers.OfAsync(people.Select(person => (person.Id, post.Topic)), cancel);
-            var wanted =
-                from person in people
-                from due in missing[person.Id]
-                where due.Notice.IgnoresMute || chosen.GetValueOrDefault((person.Id, post.Topic)).Level != NotificationLevel.Mute
-                select due;
-            if (wanted.ToList() is [_, ..] notices)
-                await writes.WriteAsync(new(next => [.. notices.SelectMany(due => Rows(next, due.Notice, due.Cause, post.Id))]));
-        }
-
-        bool CanRead(AccountView person) =>
-            Viewer.Of(Identity.Of(person, "reminder", now)) is { IsMember: true } viewer && directory.Known.IsSeenBy(viewer, post.Topic);
+        if (
+            await posts.FindAsync(stored.Post, Viewer.Staff, cancel)
+                is not { IsHeld: false, IsErased: false, State.Deleted: not { IsMoveAway: true } } post
+            || await topics.FindAsync([post.Topic], Viewer.Staff, cancel) is not [var topic]
+        )
+            return true;
+        var ending = EventEndings.Of(post, topic);
+        if (await endings.IsOldAsync(ending, cancel))
+            return true;
+        var isSettled = eraser is not null || ending?.IsSettledAt(now) != false;
+        // The erasure has no row yet, and a second attempt must get the same cause.
+        ending ??= eraser is { } by ? new(stored.LastChange, by) : null;
+        var answers = await database.ReadAsync(c => attendance.Of(c, [stored.Post]), cancel);
+        var due = await database.ReadAsync(c => ReadDue(c, stored, answers, now), cancel);
+        due.RemoveAll(notice => (ending is not null || !stored.IsPublic) && !EventHistory.Cancels(notice.Kind.Name));
+        if (isSettled && (ending is not null || EventEndings.CanHaveReturned(post, topic)))
+            foreach (var (notice, date) in await endings.DueAsync(stored, answers, ending, now, cancel))
+                due.Add(eraser is null ? notice : notice with { Day = date.StartDay });
+        await writer.WriteAsync(post, due, cancel);
+        return isSettled;
     }
 }

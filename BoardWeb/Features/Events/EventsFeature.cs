@@ -6,6 +6,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
+using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Reading.Search;
@@ -21,7 +22,9 @@ internal sealed class EventsFeature : Feature
         services.AddSingleton<Attendance>().AddSingleton<EventReader>().AddSingleton<EventWriter>();
         services.AddSingleton<IPostPart, EventsInPosts>().AddSingleton<IReportedPart, EventsInPosts>();
         services.AddSingleton<ITopicField, EventField>().AddSingleton<IUndoRule, EventUndoing>();
-        services.AddJobs<EventNotices>().AddSingleton<INoticeDetails, EventNoticeDetails>();
+        services.AddWithJobs<EventNotices>().AddSingleton<IErasingStep>(p => p.GetRequiredService<EventNotices>());
+        services.AddSingleton<EventEndings>().AddSingleton<NoticeWriter>();
+        services.AddSingleton<INoticeDetails, EventNoticeDetails>().AddSingleton<INoticeTimes, EventNoticeDetails>();
         services.AddSingleton(EventNotices.Reminder).AddSingleton(EventNotices.Changed).AddSingleton(EventNotices.Cancelled);
         services.AddSingleton(EventNotices.DateReminder).AddSingleton(EventNotices.DateCancelled).AddSingleton(EventNotices.DateRestored);
         services.AddSingleton(EventNotices.DateChanged);

@@ -25,8 +25,11 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     /// <summary>Who has written in a topic since it was finished.</summary>
     private volatile HashSet<(Guid Topic, Guid Author)> _lateWriters = [];
 
-    /// <summary>False if the board has no channel for ideas or support. Then nothing else is read.</summary>
+    /// <summary>False if the board has no channel for ideas or support. Then no changes are followed.</summary>
     public bool IsUsed => _kinds.Count > 0;
+
+    /// <summary>The topics that have or had an assignee, also if the board no longer has such channels.</summary>
+    public IEnumerable<Guid> EverAssigned => _state.Latest.Keys.Where(key => key.Property == IdeaKinds.Assignee).Select(key => key.Topic);
 
     /// <summary>Null unless the channel is for ideas or support.</summary>
     public string? KindOf(Guid channel) => _kinds.GetValueOrDefault(channel);
@@ -90,8 +93,8 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
 
     public async Task ResetAsync(CancellationToken cancel)
     {
-        var (kinds, state) = (await KindsAsync(cancel), State.Empty);
-        foreach (var property in kinds.Count > 0 ? OfTopics : [])
+        var (kinds, state) = (await KindsAsync(cancel), State.Empty.With(await LatestAsync(IdeaKinds.Assignee, cancel)));
+        foreach (var property in kinds.Count > 0 || !state.Latest.IsEmpty ? OfTopics.Except([IdeaKinds.Assignee]) : [])
             state = state.With(await LatestAsync(property, cancel));
         _state = state;
         await ReadLateWritersAsync(state.Latest.Keys.Select(key => key.Topic), cancel);

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.BoardWeb.Pages;
@@ -21,6 +22,8 @@ internal sealed class IdeasFeature : Feature
         services.AddSingleton<IdeaChannels>().AddSingleton<IUndoRule, KindUndoing>();
         services.AddProjection<IdeaDirectory>().AddProjection<IdeaVotes>().AddSingleton<ICommitments, IdeaCommitments>();
         services.AddSingleton<ITopicPart, IdeaDetails>().AddSingleton<IdeaLists>().AddSingleton<IdeaWriter>();
+        services.AddJobs<AssignmentNotices>().AddSingleton<AssignmentEndings>().AddSingleton<INoticeDetails, AssignmentTitles>();
+        services.AddSingleton(AssignmentNotices.Ended).AddSingleton(AssignmentNotices.Resumed);
         services.AddSingleton<TopicTemplates>().AddSingleton<ITopicTemplates>(p => p.GetRequiredService<TopicTemplates>());
         services.AddSingleton<IReturningWords>(p => p.GetRequiredService<TopicTemplates>());
 

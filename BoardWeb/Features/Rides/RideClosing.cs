@@ -11,8 +11,14 @@ namespace Connect.BoardWeb.Features.Rides;
 
 /// <summary>Erases the rides of closed accounts, which tell where somebody was, and frees their seats. It tells the people in the car. The
 /// daemons then erase the requests for seats.</summary>
-internal sealed class RideClosing(BoardDatabase database, DocumentStore store, RideReader rides, RideWriter writer, WriteBatcher writes)
-    : IClosingStep
+internal sealed class RideClosing(
+    BoardDatabase database,
+    DocumentStore store,
+    RideReader rides,
+    RideWriter writer,
+    RideRecipients recipients,
+    WriteBatcher writes
+) : IClosingStep
 {
     /// <summary>It reads the rows themselves, because readers do not find a ride that a <see cref="Removal"/> covers.</summary>
     private static readonly string Sql = $"""
@@ -49,7 +55,8 @@ internal sealed class RideClosing(BoardDatabase database, DocumentStore store, R
         var (result, _) = await store.WriteAsync(leave, cancel);
         if (ride is null || !ride.HasPassenger(account) || ride.Departure < rides.RecentSince)
             return;
-        if (RideNotice.Of(ride with { Freed = [new(result!.Ids[0], account)] }).Find(due => due.Kind == RideNotice.SeatFreed) is { } notice)
+        var due = RideNotice.Of(ride with { Freed = [new(result!.Ids[0], account)] }).FindAll(each => each.Kind == RideNotice.SeatFreed);
+        if (await recipients.FilterAsync(channel, due, cancel) is [var notice])
             await writes.WriteAsync(new(next => [notice.Row(next(), channel)]));
     }
 }

@@ -1,14 +1,23 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.Node.Database;
+using Dapper;
 
 namespace Connect.BoardWeb.Features.Rides;
 
 /// <summary>Names the route and the departure in notifications. If the reader cannot see the ride any more, they get only the time for
 /// which it was offered, which is part of its id.</summary>
-internal sealed class RideNoticeDetails(ChangeFeed feed, ChannelReader channels, RideReader rides, AccountReader accounts) : INoticeDetails
+internal sealed class RideNoticeDetails(
+    ChangeFeed feed,
+    ChannelReader channels,
+    RideReader rides,
+    AccountReader accounts,
+    BoardDatabase database
+) : INoticeDetails
 {
     public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
     {
@@ -28,6 +37,8 @@ internal sealed class RideNoticeDetails(ChangeFeed feed, ChannelReader channels,
         {
             var (channel, id) = (open.GetValueOrDefault(item.Topic), item.Item ?? "");
             var ride = channel is null ? null : await rides.KnownAsync(channel.Id, id, cancel);
+            if (ride is { Edits: > 0 } && ride.Driver != Identity.AccountOf(user))
+                ride = ride with { Departure = await KnownDepartureAsync(item, ride, Identity.AccountOf(user)!.Value, cancel) };
             var name = (channel is null ? null : names.GetValueOrDefault(item.Author)) ?? T["Ride.Somebody"];
             var isAboutPassenger = RideNotice.AboutPassenger.Contains(item.Notice!);
             var what = isAboutPassenger ? T["Ride.Who", name, item.Notice!.Text()] : item.Notice!.Text();
@@ -44,4 +55,23 @@ internal sealed class RideNoticeDetails(ChangeFeed feed, ChannelReader channels,
     }
 
     private static bool IsAboutRide(Notification item) => item.Notice is { } kind && RideNotice.Kinds.Contains(kind);
+
+    /// <summary>The departure of a passenger's request, or of the last edit that they had been told of. The cause of a notice has the
+    /// time of that row.</summary>
+    private async Task<DateTime> KnownDepartureAsync(Notification item, Ride ride, Guid passenger, CancellationToken cancel)
+    {
+        var sql = $"""
+            SELECT text_id FROM mention FORCE INDEX (by_account)
+            WHERE account_id = @me AND id BETWEEN @cause AND @notice AND kind = '{RideNotice.Edited.Name}' AND named = @ride
+            """;
+        var values = new
+        {
+            me = Ids.Bytes(passenger),
+            cause = Ids.Bytes(item.Post),
+            notice = Ids.Bytes(item.Id),
+            ride = ride.Id,
+        };
+        var edits = item.Notice == RideNotice.Edited ? [] : await database.ReadAsync(c => c.Query<byte[]>(sql, values), cancel);
+        return await rides.DepartureAtAsync(item.Topic, ride, edits.Select(Ids.Of).Append(item.Post).Max(Uuid7.TimeOf), cancel);
+    }
 }

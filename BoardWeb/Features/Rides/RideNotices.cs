@@ -12,8 +12,14 @@ namespace Connect.BoardWeb.Features.Rides;
 
 /// <summary>Writes each <see cref="RideNotice"/> that is missing. Every node does this, so it does not depend on one of them, and it
 /// includes what follows only when both sides of a partition have merged.</summary>
-public sealed class RideNotices(ChangeFeed feed, RideReader rides, ChannelReader channels, BoardDatabase database, WriteBatcher writes)
-    : IJobSource
+public sealed class RideNotices(
+    ChangeFeed feed,
+    RideReader rides,
+    ChannelReader channels,
+    RideRecipients recipients,
+    BoardDatabase database,
+    WriteBatcher writes
+) : IJobSource
 {
     /// <summary>The least time between two checks, because each reads all coming rides of the changed channels. 2 s.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
@@ -55,7 +61,8 @@ public sealed class RideNotices(ChangeFeed feed, RideReader rides, ChannelReader
             foreach (var due in page.SelectMany(RideNotice.Of).OrderBy(notice => notice.Cause).Chunk(AskedAtOnce))
             {
                 var told = await database.ReadAsync(c => c.Query<byte[]>(Told, new { ids = due.Select(n => Ids.Bytes(n.Cause)) }), cancel);
-                foreach (var some in due.ExceptBy(told.Select(Ids.Of), notice => notice.Cause).Chunk(WrittenAtOnce))
+                List<RideNotice> missing = [.. due.ExceptBy(told.Select(Ids.Of), notice => notice.Cause)];
+                foreach (var some in (await recipients.FilterAsync(channel, missing, cancel)).Chunk(WrittenAtOnce))
                     await writes.WriteAsync(new(next => [.. some.Select(notice => notice.Row(next(), channel))]));
             }
         } while (after is not null);

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -58,6 +59,14 @@ public sealed class RideReader(DocumentStore store, BoardDatabase database, Chan
         (await store.RevisionsAsync(Ride.CollectionOf(channel), id, null, RideEditor.MaxEdits + 1, cancel))
             .Find(revision => revision.Revision == version)
             ?.As<RideOffer>();
+
+    /// <summary>The departure that a ride had at this time.</summary>
+    public async Task<DateTime> DepartureAtAsync(Guid channel, Ride ride, DateTimeOffset at, CancellationToken cancel)
+    {
+        var before = Uuid7.LowestAt(at.AddMilliseconds(1));
+        var revisions = await store.RevisionsAsync(Ride.CollectionOf(channel), ride.Id, before, 1, cancel);
+        return revisions.FirstOrDefault()?.As<RideOffer>()?.Departure ?? Ride.DepartureOf(ride.Id)!.Value;
+    }
 
     /// <summary>A ride as of the last step of the feed, mostly without a query.</summary>
     public ValueTask<Ride?> KnownAsync(Guid channel, string id, CancellationToken cancel) =>

@@ -29,6 +29,7 @@ public sealed record RideResult(Ride? Ride, WriteResult? Write, Refusal? Refusal
 public sealed class RideWriter(
     DocumentStore store,
     RideReader rides,
+    RideRecipients recipients,
     ContributionRules rules,
     RingLocks locks,
     WriteBatcher writes,
@@ -110,6 +111,7 @@ public sealed class RideWriter(
     {
         var due =
             ride?.Departure >= rides.RecentSince ? RideNotice.Of(ride with { IsCancelled = true, IsRemoved = me != ride.Driver }) : [];
+        due = await recipients.FilterAsync(channel, due, cancel);
         var change = new DocumentChange(Ride.CollectionOf(channel), $"{offer.Id}:{Guid.NewGuid():N}", me, new RideEvent(RideEvent.Erase))
         {
             With = (next, _) =>

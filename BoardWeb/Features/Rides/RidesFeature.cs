@@ -13,7 +13,7 @@ internal sealed class RidesFeature : Feature
 
     public override void AddServices(IServiceCollection services)
     {
-        services.AddSingleton<RideReader>().AddSingleton<RideWriter>().AddJobs<RideNotices>();
+        services.AddSingleton<RideReader>().AddSingleton<RideWriter>().AddJobs<RideNotices>().AddSingleton<RideRecipients>();
         services.AddSingleton<RideEditor>().AddSingleton<RideMessages>().AddSingleton<OwnRides>().AddSingleton<LiveRides>();
         services.AddSearched<RidesInSearch>();
         services.AddSingleton<IClosingStep, RideClosing>();

@@ -1,0 +1,94 @@
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Histories.TwoSides;
+
+public sealed partial class EndingTests
+{
+    [Theory]
+    [InlineData("nobody", true)]
+    [InlineData("another", true)]
+    [InlineData("finished", true)]
+    [InlineData("moved", true)]
+    [InlineData("kind", true)]
+    [InlineData("hidden", false)]
+    [InlineData("deleted", false)]
+    [InlineData("merged", false)]
+    public async Task A_muted_assignee_hears_once_that_the_assignment_has_ended(string way, bool hasTitle)
+    {
+        var channel = await SupportAsync();
+        var topic = await RequestAsync(channel);
+        await A.CallAsync($"PUT topics/{topic}/attention", new { level = "mute" }, _guest);
+        var post = (await A.CallAsync($"GET topics/{topic}/posts"))["items"]![0]!["id"];
+        await (
+            way switch
+            {
+                "nobody" => A.CallAsync($"PATCH topics/{topic}/idea", new { assignee = "" }),
+                "another" => A.CallAsync($"PATCH topics/{topic}/idea", new { assignee = _host.Reader.Name }),
+                "finished" => A.CallAsync($"PATCH topics/{topic}/idea", new { status = "declined" }),
+                "moved" => A.CallAsync($"PATCH topics/{topic}", new { channel = "general" }),
+                "kind" => A.CallAsync($"PUT channels/{channel}/kind", new { kind = "" }),
+                "hidden" => A.CallAsync($"PATCH topics/{topic}", new { hidden = true }),
+                "deleted" => A.CallAsync($"DELETE posts/{post}", who: _host),
+                _ => A.MoveAsync(topic, await A.TopicAsync()),
+            }
+        );
+
+        Assert.Equal(["assign-off"], KindsOf(await NewsAsync()));
+        Assert.Equal([$"{(hasTitle ? Title : "A topic")} | Your assignment to a topic has ended"], await MailsAsync());
+    }
+
+    [Fact]
+    public async Task An_assignee_hears_of_an_undone_ending_but_not_twice_of_anything()
+    {
+        var topic = await RequestAsync(await SupportAsync());
+        var address = $"PATCH topics/{topic}/idea";
+        await A.CallAsync($"PATCH topics/{topic}", new { hidden = true });
+        Assert.Equal(["assign-off"], KindsOf(await NewsAsync()));
+        await A.CallAsync($"PATCH topics/{topic}", new { hidden = false });
+        Assert.Equal(["assign-on", "assign-off"], KindsOf(await NewsAsync()));
+        await A.CallAsync(address, new { assignee = "" });
+        string[] told = ["assign-off", "assign-on", "assign-off"];
+        Assert.Equal(told, KindsOf(await NewsAsync()));
+
+        // These two decisions have notifications of their own.
+        await A.CallAsync(address, new { assignee = _guest.Reader.Name });
+        Assert.Equal(told, KindsOf(await NewsAsync()));
+        await A.CallAsync(address, new { status = "done" });
+        Assert.Equal(told, KindsOf(await NewsAsync()));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task An_assignee_hears_nothing_of_spam_or_of_a_closed_place(bool isSpam)
+    {
+        var topic = await RequestAsync(await SupportAsync());
+        if (isSpam)
+            await A.CallAsync("POST decisions", new { action = "remove-authors", ids = (Guid[])[topic] });
+        else
+            await A.CallAsync($"PATCH topics/{topic}", new { channel = Sides.Staff });
+
+        Assert.Empty(await NewsAsync());
+    }
+
+    private async Task<string> SupportAsync()
+    {
+        var slug = NewName();
+        await A.CallAsync(
+            "POST channels",
+            new
+            {
+                slug,
+                title = slug,
+                kind = "support",
+            }
+        );
+        return slug;
+    }
+
+    /// <summary>A topic of the host that is assigned to the guest.</summary>
+    private async Task<Guid> RequestAsync(string channel)
+    {
+        var topic = (Guid)(await A.CallAsync($"POST channels/{channel}/topics", new { title = Title, body = NewName() }, _host))["id"]!;
+        await A.CallAsync($"PATCH topics/{topic}/idea", new { assignee = _guest.Reader.Name });
+        return topic;
+    }
+}
