@@ -44,15 +44,15 @@ public sealed partial class RideTests
         foreach (var passenger in new[] { channel.Member, staff.Api })
             await JsonAsync(passenger.PutAsync($"{ride}/seat", null));
         await JsonAsync(channel.Admin.PatchAsJsonAsync(ride, new { departure = $"{Day}T07:00" }));
-        var first = Assert.Single(await TextsAsync(staff.Api, 1));
+        var first = (await TextsAsync(staff.Api, 2))[0]; // after the one about their role
         await TextsAsync(channel.Member, 1);
 
         await JsonAsync(channel.Admin.PatchAsJsonAsync($"/api/v1/channels/{channel.Slug}", new { audience = "moderators" }));
         await JsonAsync(channel.Admin.PatchAsJsonAsync(ride, new { departure = $"{Day}T06:00" }));
-        await TextsAsync(staff.Api, 2);
+        await TextsAsync(staff.Api, 3);
         await JsonAsync(channel.Admin.DeleteAsync(ride));
 
-        var texts = await TextsAsync(staff.Api, 3);
+        var texts = await TextsAsync(staff.Api, 4);
         Assert.EndsWith($"cancelled: From Köln to Bonn, {Shown(Day, 6)}", texts[0]);
         Assert.Equal(first, texts[2]);
         Assert.Single(await TextsAsync(channel.Member, 1));
