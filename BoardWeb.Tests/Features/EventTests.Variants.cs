@@ -27,13 +27,20 @@ public sealed partial class EventTests
     [Theory]
     [InlineData("EST", "America/New_York")]
     [InlineData("mst", "America/Denver")]
-    [InlineData("GMT", "Europe/London")]
     public void The_form_and_the_API_ask_for_a_city_instead_of_a_zone_that_hides_summer_time(string zone, string city)
     {
         var ofDate = new EventDateBody(null, null) { TimeZone = zone };
         Assert.Contains(city, new EventForm("2030-05-08", "09:00", "", "", zone, "").Read().Refusal!.Reason);
         Assert.Contains(city, new EventBody(Saturday, TimeZone: zone).Read(null, NewYear).Refusal!.Reason);
         Assert.Contains(city, ofDate.Read(Weekly, Weekly.Day, NewYear).Refusal!.Reason);
+    }
+
+    [Theory, InlineData("GMT"), InlineData("gmt"), InlineData("UTC")]
+    public void The_form_and_the_API_take_GMT_and_UTC_without_summer_time(string zone)
+    {
+        var start = new DateTimeOffset(2030, 5, 8, 9, 0, 0, TimeSpan.Zero);
+        Assert.Equal(start, new EventForm("2030-05-08", "09:00", "", "", zone, "").Read().Body!.StartsAt);
+        Assert.Equal(start.DateTime, new EventBody(start, TimeZone: zone).Read(null, NewYear).Plan!.Local(start).DateTime);
     }
 
     [Theory, InlineData("2030-01-11"), InlineData("2030-01-13")]

@@ -45,9 +45,11 @@ public sealed record EventBody(
     {
         if (WhyAmbiguous(typed) is { } ambiguous)
             return ("", ambiguous);
-        return TimeZones.Read(typed) is { Fault: null } known
-            ? known
-            : TimeZones.Read(TzdbDateTimeZoneSource.Default.CanonicalIdMap.TryGetValue(typed!, out var current) ? current : typed);
+        if (TimeZones.Read(typed) is { Fault: null } known)
+            return known;
+        var names = TzdbDateTimeZoneSource.Default.CanonicalIdMap;
+        var current = names.FirstOrDefault(name => name.Key.Equals(typed!.Trim(), StringComparison.OrdinalIgnoreCase)).Value;
+        return TimeZones.Read(current ?? typed);
     }
 
     /// <param name="before">The event that it replaces. Only that one can be in the past.</param>
@@ -98,7 +100,6 @@ public sealed record EventBody(
         {
             "EST" => T["Events.ZoneAmbiguous", "EST", "America/New_York"],
             "MST" => T["Events.ZoneAmbiguous", "MST", "America/Denver"],
-            "GMT" => T["Events.ZoneAmbiguous", "GMT", "Europe/London"],
             _ => null,
         };
 
