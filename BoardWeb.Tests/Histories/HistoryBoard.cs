@@ -41,6 +41,7 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
             {
                 settings.Database.Schema = schema;
                 (settings.Posts.Acknowledge, settings.Posts.BatchMilliseconds) = (Acknowledgement.Local, 0);
+                settings.SenderSettleSeconds = 3600; // the sender's jobs would write between two answers
                 configure?.Invoke(settings);
             },
             services: services =>

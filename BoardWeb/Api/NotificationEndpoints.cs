@@ -45,7 +45,7 @@ public sealed record UnreadItem(Guid Topic, string Title, Guid FirstUnread);
 /// <param name="New">The user has neither seen it in the list nor read it in the topic.</param>
 /// <param name="Text">What happened, with the moderator's reason.</param>
 /// <param name="Ride">For the kinds <c>seat-*</c> and <c>ride-*</c>: the id of the ride. Their topic is the id of its channel. For the
-/// kinds <c>event-*</c>: the id of the post.</param>
+/// kinds <c>event-*</c>: the id of the post. For <c>assign-*</c>: the id of the topic.</param>
 /// <param name="Date">For a notification about one date of a series: its day, such as <c>2030-05-08</c>.</param>
 public sealed record NotificationItem(
     Guid Id,

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Features.Ideas;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
@@ -67,6 +68,20 @@ public sealed partial class EndingTests
             await A.CallAsync($"PATCH topics/{topic}", new { channel = Sides.Staff });
 
         Assert.Empty(await NewsAsync());
+    }
+
+    [Fact]
+    public async Task The_job_leaves_out_the_assignments_that_ended_long_ago()
+    {
+        var channel = await SupportAsync();
+        Guid[] topics = [await RequestAsync(channel), await RequestAsync(channel), await RequestAsync(channel)];
+        await A.CallAsync($"PATCH topics/{topics[1]}/idea", new { status = "done" });
+        await A.CallAsync($"PATCH topics/{topics[2]}/idea", new { assignee = "" });
+        await A.Board.StepAsync();
+        var (ideas, now) = (A.Board.Node.Service<IdeaDirectory>(), timed.Clock.GetUtcNow());
+
+        Assert.Equal(topics, topics.Intersect(ideas.AssignedSince(now.AddDays(-1))));
+        Assert.Equal([topics[0]], topics.Intersect(ideas.AssignedSince(now.AddDays(1))));
     }
 
     private async Task<string> SupportAsync()

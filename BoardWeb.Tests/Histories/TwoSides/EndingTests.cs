@@ -12,6 +12,7 @@ using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
@@ -94,14 +95,18 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
     [Theory, InlineData(true), InlineData(false)]
     public async Task People_hear_of_an_erasure_although_their_answers_are_erased_at_once(bool closes)
     {
-        var (_, post) = await EventAsync();
+        var (topic, post) = await EventAsync();
         if (closes)
             await A.CallAsync($"POST accounts/{await IdAsync(_host)}/close", new { name = _host.Reader.Name, posts = "erased" });
         else
             await A.CallAsync($"POST posts/{post}/erase", new { reason = "A law" });
         await A.Replica.EraseAsync();
 
-        Assert.Equal([$"event-off An event was cancelled: {Day(_start)}"], await NewsAsync());
+        string[] told = [$"event-off An event was cancelled: {Day(_start)}"];
+        Assert.Equal(told, await NewsAsync());
+        // The reader cannot open the empty topic, so its place must not change the text.
+        await A.CallAsync($"PATCH topics/{topic}", new { channel = Sides.Staff });
+        Assert.Equal(told, await NewsAsync());
     }
 
     [Theory, InlineData("spam"), InlineData("closed"), InlineData("moved")]
@@ -125,7 +130,7 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
     {
         var (_, post) = await EventAsync();
         var request = await A.TopicAsync(channel: await SupportAsync());
-        var (host, guest, earlier) = (await IdAsync(_host), await IdAsync(_guest), timed.Clock.GetUtcNow().AddYears(-1));
+        var (host, guest, earlier) = (await IdAsync(_host), await IdAsync(_guest), timed.Clock.GetUtcNow().AddDays(-5));
         await A.WriteAsync(_ => [new NewPostRevision(Uuid7.Named(earlier, $"{post}"), post, host, RevisionKind.Delete, "")]);
         foreach (var (at, assignee) in new[] { (earlier, $"{guest:N}"), (earlier.AddDays(1), "") })
             await A.WriteAsync(_ => [new NewDecision(Uuid7.Named(at, $"{request}"), request, IdeaKinds.Assignee, assignee, host, "")]);
@@ -136,6 +141,28 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
         var restarted = ActivatorUtilities.CreateInstance<CommitmentEnds>(A.Board.Node.App.Services);
         Assert.InRange(await restarted.SinceAsync(default), earlier, timed.Clock.GetUtcNow().AddMinutes(-5));
         Assert.DoesNotContain("upgraded", (await A.TryAsync("GET export")).Body);
+    }
+
+    [Theory, InlineData(30), InlineData(-30)]
+    public async Task An_ending_is_news_for_a_week_also_if_a_wrong_clock_has_recorded_the_upgrade(int days)
+    {
+        await A.Board.Node.Service<CommitmentEnds>().RecordUpgradeAsync(default);
+        var clock = new FakeTimeProvider(timed.Clock.GetUtcNow().AddDays(days));
+        var endings = ActivatorUtilities.CreateInstance<CommitmentEnds>(A.Board.Node.App.Services, clock);
+
+        Assert.Equal(clock.GetUtcNow().AddDays(-7), await endings.SinceAsync(default));
+    }
+
+    [Fact]
+    public async Task Nobody_hears_what_a_moderator_does_with_an_event_in_a_hidden_topic()
+    {
+        var (topic, post) = await EventAsync();
+        await A.CallAsync($"PATCH topics/{topic}", new { hidden = true });
+        var told = Assert.Single(await NewsAsync());
+
+        await A.CallAsync($"PUT posts/{post}/event", new { startsAt = _start.AddDays(1), cancelled = true });
+
+        Assert.Equal([told], await NewsAsync());
     }
 
     [Fact]
@@ -161,23 +188,27 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
     }
 
     [Fact]
-    public async Task The_list_of_notifications_lets_the_browser_show_the_time_in_its_zone()
+    public async Task The_list_of_notifications_lets_the_browser_show_the_start_and_the_end_in_its_zone()
     {
         _guest = _sides.Administrator;
         var (_, post) = await EventAsync();
-        await A.CallAsync($"DELETE posts/{post}/event", who: _host);
+        await A.CallAsync($"PUT posts/{post}/event", new { startsAt = _start, endsAt = _start.AddHours(2) }, _host);
         await NewsAsync();
         using var browser = new PlainBrowser(A.Board.Node.Url);
         await browser.SignInAsync("administrator", _guest.Token!);
 
-        var time = (await browser.GoAsync("/notifications")).QuerySelector(".notified .title time")!;
+        var text = (await browser.GoAsync("/notifications")).QuerySelector(".notified .title time")!.ParentElement!;
 
-        Assert.Equal($"{_start:yyyy-MM-dd}T19:00:00.000Z", time.GetAttribute("datetime"));
-        Assert.Equal($"An event was cancelled: {When(_start)}", time.ParentElement!.TextContent);
+        Assert.Equal(
+            [$"{_start:yyyy-MM-dd}T19:00:00.000Z", $"{_start:yyyy-MM-dd}T21:00:00.000Z"],
+            text.QuerySelectorAll("time").Select(time => $"{time.GetAttribute("datetime")}")
+        );
+        Assert.EndsWith($": {Day(_start)}, 19:00 – 21:00 (UTC)", text.TextContent);
     }
 
-    [Fact]
-    public async Task A_calendar_entry_gets_a_higher_sequence_and_stamp_with_a_new_title_and_a_new_address()
+    /// <summary>A stamp has whole seconds.</summary>
+    [Theory, InlineData(0), InlineData(2)]
+    public async Task A_calendar_entry_gets_a_higher_sequence_and_stamp_with_a_new_title_and_a_new_address(int seconds)
     {
         var (topic, post) = await EventAsync();
         var other = await A.TopicAsync();
@@ -188,11 +219,12 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
         seen.Add(await EntryAsync());
 
         Assert.All(seen.Zip(seen.Skip(1)), pair => Assert.True(pair.First.Sequence < pair.Second.Sequence, $"{pair}"));
-        Assert.Distinct(seen.Select(entry => entry.Stamp));
+        if (seconds > 0)
+            Assert.Distinct(seen.Select(entry => entry.Stamp));
 
         async Task<(int, string)> EntryAsync()
         {
-            timed.Clock.Error += TimeSpan.FromSeconds(2);
+            timed.Clock.Error += TimeSpan.FromSeconds(seconds);
             var file = (await A.Board.GetAsync(_sides.Guest, $"/p/{post}/event.ics")).Body;
             var sequence = Regex.Match(file, @"SEQUENCE:(\d+)").Groups[1].Value;
             return (int.Parse(sequence, CultureInfo.InvariantCulture), Regex.Match(file, @"DTSTAMP:\w+").Value);

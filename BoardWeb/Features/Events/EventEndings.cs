@@ -3,12 +3,15 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Features.Events;
 
 /// <summary>An event ends with its post or its topic, and returns with them. Its own rows say neither.</summary>
 internal sealed class EventEndings(CommitmentEnds endings)
 {
+    private static (NoticeKind Ended, NoticeKind Resumed) Kinds => (EventNotices.Cancelled, EventNotices.Changed);
+
     /// <summary>Null if the readers of the topic get the post.</summary>
     public static CommitmentEnd? Of(PostView post, TopicView topic) =>
         CommitmentEnd.Earliest(CommitmentEnd.Of(post), CommitmentEnd.Of(topic));
@@ -18,7 +21,17 @@ internal sealed class EventEndings(CommitmentEnds endings)
         post.State.Restoration is not null || topic.State[DecisionProperty.Hidden] is not null;
 
     /// <inheritdoc cref="CommitmentEnds.SinceAsync"/>
-    public async Task<bool> IsOldAsync(CommitmentEnd? ending, CancellationToken cancel) => await endings.SinceAsync(cancel) > ending?.At;
+    public async Task<bool> IsOldAsync(CommitmentEnd ending, CancellationToken cancel) => await endings.SinceAsync(cancel) > ending.At;
+
+    /// <inheritdoc cref="CommitmentEnds.RecordUpgradeAsync"/>
+    public Task RecordUpgradeAsync(CancellationToken cancel) => endings.RecordUpgradeAsync(cancel);
+
+    /// <summary>People who were told of an ending do not hear what moderators do with the hidden event afterwards.</summary>
+    public async Task<List<DueNotice>> WithoutToldAsync(List<DueNotice> due, Guid post, CommitmentEnd ending, CancellationToken cancel)
+    {
+        var told = await endings.ToldAsync(due.Select(notice => notice.To), [post], Kinds, cancel);
+        return due.FindAll(notice => !told.TryGetValue((notice.To, post), out var last) || Uuid7.TimeOf(last.Cause) != ending.At);
+    }
 
     /// <summary>One notice for each person with a coming date who does not know the present state.</summary>
     /// <param name="ending">Null if the event is shown.</param>
@@ -36,8 +49,7 @@ internal sealed class EventEndings(CommitmentEnds endings)
             .With(answers, plan, now)
             .Where(answer => plan.HasDate(answer.DayIn(plan)) && plan.On(answer.DayIn(plan)).TakesAnswersAt(now))
             .ToLookup(answer => answer.Account);
-        var kinds = (EventNotices.Cancelled, EventNotices.Changed);
-        var told = await endings.ToldAsync(people.Select(own => own.Key), [stored.Post], kinds, cancel);
+        var told = await endings.ToldAsync(people.Select(own => own.Key), [stored.Post], Kinds, cancel);
         return
         [
             .. from own in people

@@ -3,7 +3,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Reading.Notifications;
 
 namespace Connect.BoardWeb.Features.Events;
@@ -17,7 +16,7 @@ internal sealed class EventNoticeDetails(
     TopicDirectory directory,
     MovedPlaces moved,
     BoardDatabase database
-) : INoticeDetails, INoticeTimes
+) : INoticeDetails
 {
     /// <summary>Null unless it is about an event.</summary>
     public static Guid? PostOf(Notification item) =>
@@ -25,48 +24,28 @@ internal sealed class EventNoticeDetails(
 
     public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
     {
-        var dated = await WithDaysAsync(items, cancel);
-        var found = await WordsAsync(dated, user, cancel);
-        return dated.ConvertAll(item => found.TryGetValue(item.Id, out var of) ? Described(item, of.Words, of.Title) : item);
+        if (items.Find(item => PostOf(item) is not null) is not { } first)
+            return items;
+        var found = await FindAsync([.. items.Select(PostOf).OfType<Guid>()], user, cancel);
+        var places = await topics.FindAsync([.. found.Values.Select(post => post.Topic).Distinct()], user, cancel);
+        var all = found.Count == 0 ? null : await database.ReadAsync(c => EventHistory.Read(c, [.. found.Keys], first.Topic), cancel);
+        return (await WithDaysAsync(items, cancel)).ConvertAll(Described);
 
-        static Notification Described(Notification item, NoticeWords words, string? title) =>
-            item with
+        Notification Described(Notification item)
+        {
+            if (PostOf(item) is not { } id)
+                return item;
+            var post = found.GetValueOrDefault(id);
+            var title = places.Find(topic => topic.Id == post?.Topic)?.Title;
+            var words = post is null ? NoticeWords.WithoutEvent(item) : NoticeWords.Of(item, post, isShown: title is not null, all!.Of(id));
+            return item with
             {
                 Title = title ?? item.Title,
                 Subject = words.SubjectOf(item, title),
                 Details = words.Text,
+                TimesInText = words.TimesInText,
             };
-    }
-
-    public async Task<Dictionary<Guid, NoticeTime>> OfAsync(
-        IReadOnlyList<Notification> items,
-        ClaimsPrincipal user,
-        CancellationToken cancel
-    ) =>
-        (await WordsAsync(items, user, cancel))
-            .Where(each => each.Value.Words.Time is not null)
-            .ToDictionary(each => each.Key, each => each.Value.Words.Time!);
-
-    /// <summary>By the id of the notification. The title is null if the reader cannot open the topic.</summary>
-    private async Task<Dictionary<Guid, (NoticeWords Words, string? Title)>> WordsAsync(
-        IReadOnlyList<Notification> items,
-        ClaimsPrincipal user,
-        CancellationToken cancel
-    )
-    {
-        if (items.Where(item => PostOf(item) is not null).ToList() is not [var first, ..] own)
-            return [];
-        var found = await FindAsync([.. own.Select(item => PostOf(item)!.Value)], user, cancel);
-        if (found.Count == 0)
-            return [];
-        var places = await topics.FindAsync([.. found.Values.Select(post => post.Topic).Distinct()], user, cancel);
-        var all = await database.ReadAsync(c => EventHistory.Read(c, [.. found.Keys], first.Topic), cancel);
-        return (
-            from item in own
-            join post in found on PostOf(item)!.Value equals post.Key
-            let title = places.Find(topic => topic.Id == post.Value.Topic)?.Title
-            select (item.Id, (NoticeWords.Of(item, post.Value, isShown: title is not null, all.Of(post.Key)), title))
-        ).ToDictionary();
+        }
     }
 
     /// <summary>The posts at their present places, if the reader gets at least a placeholder.</summary>

@@ -88,7 +88,10 @@ internal sealed class EventNotices(
                 await CarryAsync(stored, cancel);
             var isSettled = Uuid7.TimeOf(stored.LastChange) + DueNotices.AfterChange <= now;
             if ((isSettled && !_told.Contains(version)) || (stored.IsPublic && DueNotices.MayRemind(stored.Plan, now)))
+            {
+                await endings.RecordUpgradeAsync(cancel);
                 isSettled &= await NotifyAsync(stored, now, eraser: null, cancel);
+            }
             if (isSettled)
                 told.Add(version);
         }
@@ -158,7 +161,7 @@ internal sealed class EventNotices(
         )
             return true;
         var ending = EventEndings.Of(post, topic);
-        if (await endings.IsOldAsync(ending, cancel))
+        if (ending is not null && await endings.IsOldAsync(ending, cancel))
             return true;
         var isSettled = eraser is not null || ending?.IsSettledAt(now) != false;
         // The erasure has no row yet, and a second attempt must get the same cause.
@@ -166,6 +169,8 @@ internal sealed class EventNotices(
         var answers = await database.ReadAsync(c => attendance.Of(c, [stored.Post]), cancel);
         var due = await database.ReadAsync(c => ReadDue(c, stored, answers, now), cancel);
         due.RemoveAll(notice => (ending is not null || !stored.IsPublic) && !EventHistory.Cancels(notice.Kind.Name));
+        if (ending is not null)
+            due = await endings.WithoutToldAsync(due, stored.Post, ending, cancel);
         if (isSettled && (ending is not null || EventEndings.CanHaveReturned(post, topic)))
             foreach (var (notice, date) in await endings.DueAsync(stored, answers, ending, now, cancel))
                 due.Add(eraser is null ? notice : notice with { Day = date.StartDay });

@@ -24,7 +24,7 @@ internal sealed class EventsFeature : Feature
         services.AddSingleton<ITopicField, EventField>().AddSingleton<IUndoRule, EventUndoing>();
         services.AddWithJobs<EventNotices>().AddSingleton<IErasingStep>(p => p.GetRequiredService<EventNotices>());
         services.AddSingleton<EventEndings>().AddSingleton<NoticeWriter>();
-        services.AddSingleton<INoticeDetails, EventNoticeDetails>().AddSingleton<INoticeTimes, EventNoticeDetails>();
+        services.AddSingleton<INoticeDetails, EventNoticeDetails>();
         services.AddSingleton(EventNotices.Reminder).AddSingleton(EventNotices.Changed).AddSingleton(EventNotices.Cancelled);
         services.AddSingleton(EventNotices.DateReminder).AddSingleton(EventNotices.DateCancelled).AddSingleton(EventNotices.DateRestored);
         services.AddSingleton(EventNotices.DateChanged);

@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
-using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 
@@ -9,16 +8,20 @@ namespace Connect.BoardWeb.Features.Events;
 /// <summary>What a notification says about an event. Its times stay as they were. A place can have been taken out for a reason, so it
 /// names only the one that the reader can see now.</summary>
 /// <param name="Day">The day by which the reader knows the date.</param>
-/// <param name="Time">Null for whole days, and beside a repetition, whose weekday holds only in the zone of the event.</param>
-internal sealed record NoticeWords(string Text, DateOnly? Day, NoticeTime? Time, bool Resumes)
+/// <param name="TimesInText">Empty for whole days, and beside a repetition, whose weekday holds only in the zone of the event.</param>
+internal sealed record NoticeWords(string Text, DateOnly? Day, NoticeTime[] TimesInText, bool Resumes)
 {
+    /// <summary>It has only the day in the reader's own rows, so an erased post looks like one that is closed to them.</summary>
+    public static NoticeWords WithoutEvent(Notification item) =>
+        new(item.Notice!.Text() + (item.Day is { } day ? $": {TextOf(day)}" : ""), item.Day, [], Resumes: false);
+
     /// <param name="post">At its present place.</param>
     /// <param name="isShown">False if the reader cannot open its topic.</param>
     /// <param name="history">That of the post which the notification names.</param>
     public static NoticeWords Of(Notification item, PostView post, bool isShown, EventHistory history)
     {
         if (post.IsErased || history.At(item.Id) is not { } written)
-            return new(item.Notice!.Text() + (item.Day is { } only ? $": {TextOf(only)}" : ""), item.Day, null, false);
+            return WithoutEvent(item);
         var day = item.Notice == EventNotices.Changed ? null : item.Day;
         if (item.Notice == EventNotices.Cancelled)
             day = written.Repeats is null ? null : history.OwnDay(item, written);
@@ -42,8 +45,8 @@ internal sealed record NoticeWords(string Text, DateOnly? Day, NoticeTime? Time,
             what += $" ({string.Join(", ", changes)})";
         // A moved date is known by the day that it had before.
         var knownDay = (item.Notice == EventNotices.DateChanged ? known.On(date.Day) : date).StartDay;
-        var time = rule is null && !date.IsAllDay ? new NoticeTime(date.When(), date.StartsAt) : null;
-        return new($"{what}: {words}", isOneDate || !isShown ? knownDay : null, time, resumes);
+        var times = rule is null && !date.IsAllDay ? TimesOf(date) : [];
+        return new($"{what}: {words}", isOneDate || !isShown ? knownDay : null, times, resumes);
     }
 
     /// <summary>Null for a reminder, and if nothing names the event.</summary>
@@ -60,6 +63,12 @@ internal sealed record NoticeWords(string Text, DateOnly? Day, NoticeTime? Time,
             _ => null,
         };
     }
+
+    /// <summary>The start and the end in <see cref="EventPlan.When"/>. The last one includes the name of the zone.</summary>
+    private static NoticeTime[] TimesOf(EventPlan date) =>
+        date.EndsAt is { } endsAt && date.When().Split(" – ", 2) is [var start, var end]
+            ? [new(start, date.StartsAt), new(end, endsAt)]
+            : [new(date.When(), date.StartsAt)];
 
     private static string TextOf(DateOnly day) => Times.Date(new(day, TimeOnly.MinValue, TimeSpan.Zero));
 

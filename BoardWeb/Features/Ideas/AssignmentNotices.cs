@@ -45,7 +45,7 @@ internal sealed class AssignmentNotices(
     {
         if (!sender.IsThisNode || writes.Closed is not null)
             return;
-        var present = ideas.EverAssigned.Select(StateOf).ToHashSet();
+        var present = ideas.AssignedSince(time.GetUtcNow() - CommitmentEnd.MaxAge).Select(StateOf).ToHashSet();
         HashSet<Guid> waiting = [];
         foreach (var some in present.Except(_told).Select(state => state.Topic).Chunk(AtOnce))
             waiting.UnionWith(await NotifyAsync(some, cancel));
@@ -65,6 +65,7 @@ internal sealed class AssignmentNotices(
     /// <returns>The topics with an ending that is too recent.</returns>
     private async Task<IEnumerable<Guid>> NotifyAsync(Guid[] topics, CancellationToken cancel)
     {
+        await endings.RecordUpgradeAsync(cancel);
         var (since, now) = (await endings.SinceAsync(cancel), time.GetUtcNow());
         var all = (await assignments.OfAsync(topics, cancel)).FindAll(each => !(each.Ending?.At < since));
         var isWaiting = all.ToLookup(each => each.Ending?.IsSettledAt(now) == false);

@@ -28,9 +28,6 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     /// <summary>False if the board has no channel for ideas or support. Then no changes are followed.</summary>
     public bool IsUsed => _kinds.Count > 0;
 
-    /// <summary>The topics that have or had an assignee, also if the board no longer has such channels.</summary>
-    public IEnumerable<Guid> EverAssigned => _state.Latest.Keys.Where(key => key.Property == IdeaKinds.Assignee).Select(key => key.Topic);
-
     /// <summary>Null unless the channel is for ideas or support.</summary>
     public string? KindOf(Guid channel) => _kinds.GetValueOrDefault(channel);
 
@@ -49,6 +46,15 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     public bool IsMerged(Guid topic) => _state.IdIn(topic, TopicKinds.MergedInto) is not null;
 
     public IEnumerable<Guid> AssignedTo(Guid account) => _state.Naming[(IdeaKinds.Assignee, account)];
+
+    /// <summary>The topics that have or had an assignee, except those that have been finished or unassigned since before this time. It has
+    /// them also if the board no longer has such channels.</summary>
+    public IEnumerable<Guid> AssignedSince(DateTimeOffset since) =>
+        from key in _state.Latest.Keys
+        where key.Property == IdeaKinds.Assignee
+        let changed = Ids.Highest(AssignmentOf(key.Topic), _state.Latest.GetValueOrDefault((key.Topic, IdeaKinds.Status)).Id)
+        where Uuid7.TimeOf(changed) >= since || (AssigneeOf(key.Topic) is not null && !Idea.IsFinished(StatusOf(key.Topic)))
+        select key.Topic;
 
     /// <summary>The topic, and all that were merged into it, also through others.</summary>
     public List<Guid> WithSources(Guid topic) => Reachable(topic, into => _state.Naming[(TopicKinds.MergedInto, into)]);

@@ -13,6 +13,9 @@ public sealed record CommitmentEnd(Guid Id, Guid By)
     /// notification.</summary>
     public static readonly TimeSpan Delay = TimeSpan.FromMinutes(5);
 
+    /// <summary>An older ending is no news, also if an import or a new right shows it. This outlasts an outage of several days.</summary>
+    public static readonly TimeSpan MaxAge = TimeSpan.FromDays(7);
+
     public DateTimeOffset At => Uuid7.TimeOf(Id);
 
     public static CommitmentEnd? Of(Decision? decision) => decision is null ? null : new(decision.Id, decision.ById);

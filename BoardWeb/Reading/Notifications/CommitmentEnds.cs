@@ -9,7 +9,7 @@ using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
-/// <summary>What features need to tell people of an <see cref="CommitmentEnd"/> (docs/use/attention.md).</summary>
+/// <summary>What features need to tell people of a <see cref="CommitmentEnd"/> (docs/use/attention.md).</summary>
 public sealed class CommitmentEnds(
     AccountReader accounts,
     DecisionReader decisions,
@@ -23,12 +23,29 @@ public sealed class CommitmentEnds(
 
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
 
-    /// <summary>Null until a row has it.</summary>
-    private volatile Task<DateTimeOffset>? _since;
+    private volatile bool _isRecorded;
 
-    /// <summary>Earlier endings are no news: they are from before the board was founded, or upgraded from a release that did not tell of
-    /// them. The first call after that upgrade records the start of this process.</summary>
-    public Task<DateTimeOffset> SinceAsync(CancellationToken cancel) => _since ?? ReadSinceAsync(cancel);
+    /// <summary>Earlier endings are no news: they are older than <see cref="CommitmentEnd.MaxAge"/>, or from before the board was founded,
+    /// or upgraded from a release that did not tell of them.</summary>
+    public async Task<DateTimeOffset> SinceAsync(CancellationToken cancel)
+    {
+        var began = await RecordedAsync(cancel) ?? _startedAt;
+        var now = time.GetUtcNow();
+        // A time in the future is from a wrong clock, and must not stop the notices until then.
+        return began < now - CommitmentEnd.MaxAge || began > now + CommitmentEnd.Delay ? now - CommitmentEnd.MaxAge : began;
+    }
+
+    /// <summary>For jobs. After the upgrade, it saves the start of this process, so that a restart loses no ending.</summary>
+    public async Task RecordUpgradeAsync(CancellationToken cancel)
+    {
+        if (_isRecorded || !writes.AllHave(EntryKinds.UpgradedStep))
+            return;
+        if (await RecordedAsync(cancel) is null)
+            await writes.WriteAsync(
+                new(next => [new NewDecision(next(), EntryKinds.Board, EntryKinds.Upgraded, $"{_startedAt:O}", Guid.Empty, "")])
+            );
+        _isRecorded = true;
+    }
 
     /// <summary>Those of these people who are members, and can know of a place. What is held or removed as spam is absent also for its
     /// author and for moderators.</summary>
@@ -55,15 +72,13 @@ public sealed class CommitmentEnds(
     )
     {
         List<(byte[] Id, byte[] Cause, byte[] Person, string Item, bool HasEnded)> rows = [];
+        var named = string.Join(',', items.Select(id => $"'{id}'"));
         foreach (var some in people.Distinct().Chunk(AtOnce))
         {
             var sql = $"""
                 SELECT id, text_id, account_id, named, kind = '{kinds.Ended.Name}' FROM mention FORCE INDEX (by_account)
                 WHERE account_id IN ({string.Join(',', some.Select(id => $"0x{id:N}"))}) AND id > 0x{items.Min():N} AND {ValidId.Is("id")}
-                  AND kind IN ('{kinds.Ended.Name}', '{kinds.Resumed.Name}') AND named IN ({string.Join(
-                    ',',
-                    items.Select(id => $"'{id}'")
-                )})
+                  AND kind IN ('{kinds.Ended.Name}', '{kinds.Resumed.Name}') AND named IN ({named})
                 """;
             rows.AddRange(await database.ReadAsync(c => c.QueryOnce<(byte[], byte[], byte[], string, bool)>(sql), cancel));
         }
@@ -85,15 +100,9 @@ public sealed class CommitmentEnds(
             _ => null,
         };
 
-    private async Task<DateTimeOffset> ReadSinceAsync(CancellationToken cancel)
+    private async Task<DateTimeOffset?> RecordedAsync(CancellationToken cancel)
     {
         var rows = await database.ReadAsync(c => decisions.History(c, [EntryKinds.Board], EntryKinds.Founded, EntryKinds.Upgraded), cancel);
-        if (rows.Min(TimeIn) is { } stored)
-            return await (_since = Task.FromResult(stored));
-        if (writes.AllHave(EntryKinds.UpgradedStep))
-            await writes.WriteAsync(
-                new(next => [new NewDecision(next(), EntryKinds.Board, EntryKinds.Upgraded, $"{_startedAt:O}", Guid.Empty, "")])
-            );
-        return _startedAt;
+        return rows.Min(TimeIn);
     }
 }

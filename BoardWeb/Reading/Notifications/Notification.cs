@@ -80,6 +80,9 @@ public sealed record Notification(
     /// <summary>What <see cref="INoticeDetails"/> shows instead of the text of the <see cref="Notice"/>.</summary>
     public string? Details { get; init; }
 
+    /// <summary>The times that its <see cref="Details"/> name, in their order there.</summary>
+    public IReadOnlyList<NoticeTime> TimesInText { get; init; } = [];
+
     /// <summary>What <see cref="INoticeDetails"/> gives an email or a push instead of the <see cref="Title"/>.</summary>
     public string? Subject { get; init; }
 

@@ -100,7 +100,9 @@ internal sealed partial class Rights(Step step)
             "act" => row["account_id"] == Me.Account ? row["maker_id"] == (Me.Giver ?? "") : !Me.IsSignedIn || IsSelf(row["account_id"]),
             // They accompany other rows, which are judged.
             "mention" or "import_note" => step.Rows.Exists(other => other.Table != row.Table),
-            "topic_view" or "notice_date" => false, // only jobs write them, and never a request
+            // An erasure tells the people of an event before their answers are gone.
+            "notice_date" => step.Decision("erased") is not null && step.Rows.Exists(notice => notice["text_id"] == row["cause_id"]),
+            "topic_view" => false, // only jobs write them, and never a request
             // They only count what was tried or sent.
             "wrong_password" or "used_code" or "mail_log" => true,
             _ => false,
