@@ -231,6 +231,7 @@ public static class Board
         RequestArrival.Use(app);
         GuestPageCache.Use(app);
         app.UseActors();
+        FailedWrites.Use(app);
         WriteQuota.Use(app);
         WriteWork.Use(app);
         Uploads.Use(app);

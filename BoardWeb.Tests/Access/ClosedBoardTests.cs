@@ -84,7 +84,7 @@ public sealed partial class ClosedBoardTests(AccessBoards boards) : IAsyncLifeti
         // The session ends while the member writes.
         guest.SetCookie("connect", "ended");
         page = await guest.SendAsync("#reply", ("Body", "A long answer"));
-        Assert.Equal("A long answer", page.QuerySelector("#text")!.TextContent.Trim());
+        Assert.Equal("A long answer", page.QuerySelector("#typed textarea")!.TextContent.Trim());
         Assert.NotNull(page.QuerySelector("#sign-in"));
 
         var applicant = _board.Browser();

@@ -134,6 +134,29 @@ public sealed partial class BrowserTests
     }
 
     [Fact]
+    public async Task A_vote_a_reaction_and_a_reply_that_come_too_late_get_their_reasons_in_the_page()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        var slug = await Features.IdeaTests.ChannelAsync(ada);
+        var (topic, post) = await ada.TopicAsync(slug, "More lights");
+        await ada.CallAsync($"PUT posts/{post}/reactions/like");
+        var page = await WriterAsync($"/t/{topic}", inMarkdown: true);
+        await using var browser = page.Context;
+        await page.EvaluateAsync("import(document.querySelector('script[src*=ideas]').src).then(() => self.isOld = true)");
+        await MarkdownIn(page).FillAsync("On the jetty too.");
+        await ada.CallAsync($"PATCH channels/{slug}", new { archived = true });
+
+        await page.Locator("button.idea-votes").ClickAsync();
+        await Assertions.Expect(page.Locator(".idea-bar .refusal")).ToContainTextAsync("takes no votes");
+        await page.Locator("a[data-send*=react]").First.ClickAsync();
+        await Assertions.Expect(page.Locator(".refusal")).ToContainTextAsync("This channel is archived");
+        await SendByScriptAsync(page);
+        await Assertions.Expect(page.Locator("#reply .editor > .fault")).ToContainTextAsync("This channel is archived");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("On the jetty too.");
+        Assert.True(await page.EvaluateAsync<bool>("self.isOld === true"));
+    }
+
+    [Fact]
     public async Task The_reason_for_refusing_a_long_reply_is_in_view_on_a_phone()
     {
         var page = await WriterAsync($"/t/{await ring.TopicAsync()}", inMarkdown: true);

@@ -120,7 +120,11 @@ public sealed class Reports(
         var sql = $"SELECT r.id FROM report r WHERE r.post_id = @post AND r.author_id = @author AND {IsOpen} LIMIT 1";
         var parameters = new { post = Ids.Bytes(post.Id), author = Ids.Bytes(author) };
         if (await database.ReadAsync(c => c.QueryFirstOrDefault<byte[]>(sql, parameters), cancel) is { } before)
+        {
+            // The first request can have failed before this step.
+            await holds.ConsiderAsync(post);
             return await writes.WriteAsync(Write.Again("report", Ids.Of(before))) with { Existing = Ids.Of(before) };
+        }
         var isPrivate = directory.Known.ChannelOf(post.Topic) == Conversations.Channel;
         var copy = await content.OfAsync(post, user, reason!, cancel);
         var result = await writes.WriteAsync(

@@ -103,7 +103,18 @@ public abstract class BoardPage : PageModel
 
     /// <summary>For a form that has no place for errors: a redirect, or the error page with the reason.</summary>
     protected IActionResult WrittenOrErrorPage(string path, Outcome outcome) =>
-        outcome.Refusal is { Status: not StatusCodes.Status404NotFound } refusal ? Refused(refusal.Reason) : Written(path, outcome);
+        outcome.Result is { } result ? Written(path, result) : ErrorPage(outcome.Refusal!);
+
+    /// <summary>The reason and the typed text on a page of their own. What was not found gets the answer of all that does not
+    /// exist.</summary>
+    protected StatusCodeResult ErrorPage(Refusal refusal)
+    {
+        if (refusal.Status == StatusCodes.Status404NotFound)
+            return NotFound();
+        HttpContext.Items[ErrorResponses.ReasonKey] = refusal.Reason;
+        refusal.SetRetryAfter(Response);
+        return StatusCode(refusal.Status);
+    }
 
     /// <summary>Where to go after a decision on a post. It can have closed the last report that let moderators read a
     /// conversation.</summary>
@@ -115,7 +126,7 @@ public abstract class BoardPage : PageModel
     /// <summary>Stores the position of a write, so that the user sees it on other nodes.</summary>
     protected void Remember(WriteResult result) => LastWrite.Remember(HttpContext, result);
 
-    /// <summary>The error page for a missing permission, with the reason.</summary>
+    /// <summary>The error page with the status 403. Only without a reason does it say that a permission is missing.</summary>
     protected StatusCodeResult Refused(string? why = null)
     {
         HttpContext.Items[ErrorResponses.ReasonKey] = why;
@@ -136,13 +147,11 @@ public abstract class BoardPage : PageModel
         return Page();
     }
 
-    /// <summary>The form with its errors, the question about more readers, or an error page if the user cannot do this here.</summary>
+    /// <summary>The form with its errors, the question about more readers, or an error page if the form is not for this user.</summary>
     protected IActionResult Refused(Refusal refusal)
     {
-        if (refusal.Status == StatusCodes.Status404NotFound)
-            return NotFound();
-        if (refusal.Status == StatusCodes.Status403Forbidden)
-            return Refused(refusal.Reason);
+        if (refusal is { Status: StatusCodes.Status403Forbidden or StatusCodes.Status404NotFound, IsClosed: false })
+            return ErrorPage(refusal);
         if (refusal.IsQuestion)
             return Ask(Question.OfMoreReaders(refusal.Reason), refusal.Status);
         foreach (var (field, message) in refusal.Errors)
@@ -167,11 +176,7 @@ public abstract class BoardPage : PageModel
         IsConfirmed && !IsOutdated(question.Version ?? "") ? null : Ask(question);
 
     /// <summary>The error page for a form that was made for another version.</summary>
-    protected StatusCodeResult Outdated()
-    {
-        HttpContext.Items[ErrorResponses.ReasonKey] = T["ChangedSinceShown"];
-        return StatusCode(StatusCodes.Status409Conflict);
-    }
+    protected StatusCodeResult Outdated() => ErrorPage(Refusal.Conflict(T["ChangedSinceShown"]));
 
     /// <summary>
     /// The idempotency key of a form. It depends on the content, so a double click posts once, but a changed text is another post.

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.RazorPages;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Pages;
 
@@ -16,15 +17,32 @@ public sealed class ErrorModel(IWriteState writes) : PageModel
 {
     public string Heading { get; private set; } = "";
 
-    public string Advice { get; private set; } = "";
+    /// <summary>Null if the reason of a refusal says all.</summary>
+    public string? Advice { get; private set; }
 
     public string? Detail { get; private set; }
 
     /// <summary>After how many seconds the browser requests the page again. 5 s: then another server has usually taken over.</summary>
     private const string ReloadAfter = "5";
 
-    /// <summary>The text in the form that failed, so that the user can copy it.</summary>
-    public string? Text { get; private set; }
+    /// <summary>What was typed into the form that failed, so that the user can copy it.</summary>
+    public RefusedForm? Form { get; private set; }
+
+    /// <summary>What a script shows beside the form that it has sent; null if the user needs this whole page.</summary>
+    public string? RefusalOfForm =>
+        Form is not null && Response.StatusCode is > 401 and < 500 && SignInAddress is null && !IsForMembersOnly ? Detail ?? Advice : null;
+
+    /// <summary>The page that has the refused form; null if the browser does not name it.</summary>
+    public string? BackAddress
+    {
+        get
+        {
+            if (RefusalOfForm is null || Request.GetTypedHeaders().Referer is not { IsAbsoluteUri: true } page)
+                return null;
+            var address = page.AbsolutePath + QueryString.Create(QueryHelpers.ParseQuery(page.Query).Where(p => p.Key != "handler"));
+            return page.Host == Request.Host.Host && Url.IsLocalUrl(address) ? address : null;
+        }
+    }
 
     /// <summary>The address at which a guest signs in and then returns; null if signing in would not help.</summary>
     public string? SignInAddress { get; private set; }
@@ -51,12 +69,13 @@ public sealed class ErrorModel(IWriteState writes) : PageModel
         try
         {
             if (Request.HasFormContentType)
-                Text = (await Request.ReadFormAsync(HttpContext.RequestAborted))["Body"];
+                await Request.ReadFormAsync(HttpContext.RequestAborted);
         }
         catch (Exception e) when (e is InvalidDataException or IOException)
         {
             // The form is not valid or too large. That may be the reason for this page.
         }
+        Form = RefusedForm.Of(HttpContext, []);
     }
 
     /// <summary>The query of a form names its handler, which a link cannot call.</summary>
@@ -73,15 +92,20 @@ public sealed class ErrorModel(IWriteState writes) : PageModel
             status = 404; // the page was opened directly
         Response.StatusCode = status;
         ErrorResponses.PrepareRetry(HttpContext, status);
-        Detail = HttpContext.Items[ErrorResponses.ReasonKey] as string ?? ErrorResponses.DetailOf(Cause);
+        var reason = HttpContext.Items[ErrorResponses.ReasonKey] as string;
+        var cause = reason ?? ErrorResponses.DetailOf(Cause);
+        Detail = FailedWrites.Of(HttpContext)?.After(cause) ?? cause;
         // For every 404, so that it does not show whether something private is at this address.
         if ((status == 404 || IsForMembersOnly) && Identity.AccountOf(User) is null)
             SignInAddress = $"/signin?returnUrl={Uri.EscapeDataString(RequestedAddress())}";
         (Heading, Advice) = status switch
         {
-            400 => (T["Error400"], T["Error400Advice"]),
             403 when IsForMembersOnly => (T["MembersOnlyTitle"], User.WhyBarred(Right.Contribute) ?? T["MembersOnly"]),
+            // A status does not tell a missing right from a locked topic, so only the reason says why.
+            _ when reason is not null => (T["ErrorRefused"], null),
+            400 => (T["Error400"], T["Error400Advice"]),
             403 => (T["Error403"], T["Error403Advice"]),
+            404 when HttpMethods.IsPost(Request.Method) => (T["ErrorRefused"], T["Error404Form"]),
             404 => (T["Error404"], T["Error404Advice"]),
             409 => (T["Error409"], T["Error409Advice"]),
             413 => (T["Error413"], T["Error413Advice"]),

@@ -38,7 +38,7 @@ public sealed class PostDeletion(
         if (!post.IsDeleted)
             return await writes.WriteAsync(Write.Nothing);
         if (!PostPermissions.MayRestore(post, user))
-            return Refusal.Forbidden(post.IsErased ? T["PostErasedForever"] : T["OnlyAuthorAndModerators"]);
+            return Refusal.Forbidden(PostPermissions.WhyNotRestore(post, user));
         if ((await locks.WhyLockedAsync(post.Topic, user, cancel) ?? await messages.WhyNotRestoreAsync(user, post, cancel)) is { } why)
             return Refusal.Forbidden(why);
         return await Outcome.OfAsync(allowMoreReaders, async () => await WriteAsync(post, user, RevisionKind.Restore, ""));

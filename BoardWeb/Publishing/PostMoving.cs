@@ -55,8 +55,8 @@ public sealed class PostMoving(
 
     /// <summary>Moves posts, which keep their reviews. Deleted and removed ones stay where they are.</summary>
     /// <param name="chosen">Posts of <paramref name="from"/>; null for all. Then readers of that topic are sent to the other one.</param>
-    /// <exception cref="DatabaseUnavailableException">The server did not answer in time. Some posts may have been moved; the others can be
-    /// moved with a further call.</exception>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time. Some posts may have been moved; the same call
+    /// then does what is left.</exception>
     public async Task<PostsMoved> MoveAsync(
         ClaimsPrincipal user,
         TopicView from,
@@ -94,6 +94,9 @@ public sealed class PostMoving(
             { } invalid
         )
             return new(from.Id, 0, WriteResult.Unchanged, invalid);
+        var earlier = await FindMovedAsync(from, chosen, user, cancel);
+        target ??= await BegunSplitAsync(from, to, earlier.Select(pair => pair.Copy.Topic), user, cancel);
+        earlier = earlier.FindAll(pair => pair.Copy.Topic == target?.Id);
         var home = await channels.FindAsync(from.Channel, user, cancel);
         var source = from is { IsHidden: true, IsMerged: false } or { IsHeld: true } ? null : home;
         var kept = to.AllowMoreReaders ? Audience.Everybody : AudienceToKeep(from, source, channel);
@@ -107,16 +110,19 @@ public sealed class PostMoving(
         if (refusal is not null && !(refusal.IsQuestion && to.AllowMoreReaders))
             return new(from.Id, 0, WriteResult.Unchanged, refusal);
         var after = (channel?.Readers ?? default).Narrowed(target?.Audience ?? kept);
-        var moved = await FindAsync(from, chosen, user, cancel);
-        if (moved.Count == 0)
+        var moved = await FindAsync(from, chosen, CanMove, user, cancel);
+        if (moved.Count + earlier.Count == 0)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNothing"]));
+        if (moved.Count == 0 && from.IsMerged)
+            return new(target!.Id, 0, await writes.WriteAsync(Write.Nothing));
         if (moved.Count > MaxPosts)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
         var counts = await writer.CountAsync(moved, cancel);
         if (counts.Values.Any(rows => rows > MoveWriter.MaxRows))
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooManyAnswers", MoveWriter.MaxRows]));
         var hasPrivateQueue =
-            await ChannelModerators.NamedAsync(channels, place, cancel) is { Count: > 0 }
+            moved.Count > 0
+            && await ChannelModerators.NamedAsync(channels, place, cancel) is { Count: > 0 }
             && await PrivateQueue.IsAmongAsync(database, viewer, moved, viewer.May(Right.AddReaders) && after.Exceeds(before), cancel);
         if (hasPrivateQueue && !to.IsReturn)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["ChannelModerators.HeldStay"]));
@@ -141,13 +147,17 @@ public sealed class PostMoving(
         };
         using var consent = ActorScope.AllowMoreReaders(to.AllowMoreReaders);
         var result = await writer.WriteAsync(move, [.. moved.OrderBy(post => post != opening)], counts, cancel);
-        await readers.CopyAsync(from, target, move.Target, [.. moved.Where(p => !p.IsHeld).Select(p => (p, move.PlaceOf(p)))], cancel);
+        var placed = moved
+            .Where(p => !p.IsHeld)
+            .Select(p => (Post: p, Place: move.PlaceOf(p)))
+            .Concat(earlier.Where(pair => !pair.Copy.IsHeld).Select(pair => (pair.Post, Place: pair.Copy.Id)));
+        await readers.CopyAsync(from, to.Topic is null ? null : target, move.Target, [.. placed.OrderBy(pair => pair.Post.Id)], cancel);
         if (chosen is not null)
             return new(move.Target, moved.Count, result);
         // At the end, so that readers can reach the posts at any time.
         result = await writes.WriteAsync(new(move.OfMerge));
         // Replies that were posted in the meantime.
-        var late = await FindAsync(from, null, user, cancel);
+        var late = await FindAsync(from, null, CanMove, user, cancel);
         if (late.Count > 0)
             result = await writer.WriteAsync(move, late, counts, cancel);
         return new(move.Target, moved.Count + late.Count, result);
@@ -180,10 +190,51 @@ public sealed class PostMoving(
             ? await topics.FindAsync(last, user, cancel)
             : target;
 
-    /// <summary>The chosen posts that can be moved, in the order of the topic; at most one more than <see cref="MaxPosts"/>.</summary>
+    /// <summary>The chosen posts that have left the topic already, as by an earlier call that has failed.</summary>
+    private async Task<List<(PostView Post, PostView Copy)>> FindMovedAsync(
+        TopicView from,
+        IReadOnlyCollection<Guid>? chosen,
+        ClaimsPrincipal user,
+        CancellationToken cancel
+    )
+    {
+        var found = new List<(PostView, PostView)>();
+        var gone = await FindAsync(from, chosen, post => post.State.Deleted is { IsMoveAway: true }, user, cancel);
+        foreach (var some in gone.Chunk(PostReader.MaxMissed))
+        {
+            var ids = Array.ConvertAll(some, post => post.State.Deleted!.Other!.Value);
+            var copies = await posts.FindAsync(ids, user, cancel);
+            foreach (var (post, id) in some.Zip(ids))
+                if (copies.TryGetValue(id, out var copy) && !copy.IsDeleted)
+                    found.Add((post, copy));
+        }
+        return found;
+    }
+
+    /// <summary>The new topic that an earlier call with the same title and channel has created; null if there is none.</summary>
+    private async Task<TopicView?> BegunSplitAsync(
+        TopicView from,
+        MoveTarget to,
+        IEnumerable<Guid> candidates,
+        ClaimsPrincipal user,
+        CancellationToken cancel
+    )
+    {
+        foreach (var id in candidates.Distinct())
+            if (
+                await topics.FindAsync(id, user, cancel) is { IsHidden: false, IsHeld: false } topic
+                && (topic.Title, topic.Channel) == (to.Title, to.Channel)
+                && topic.State.Text(DecisionProperty.SplitFrom) == DecisionProperty.IdText(from.Id)
+            )
+                return topic;
+        return null;
+    }
+
+    /// <summary>The chosen posts that fit, in the order of the topic; at most one more than <see cref="MaxPosts"/>.</summary>
     private async Task<List<PostView>> FindAsync(
         TopicView topic,
         IReadOnlyCollection<Guid>? chosen,
+        Func<PostView, bool> fits,
         ClaimsPrincipal user,
         CancellationToken cancel
     )
@@ -195,13 +246,13 @@ public sealed class PostMoving(
         if (chosen is not null)
         {
             foreach (var some in chosen.Distinct().Chunk(PostReader.MaxMissed))
-                found.AddRange((await posts.FindAsync(some, user, cancel)).Values.Where(p => p.Topic == topic.Id && CanMove(p)));
+                found.AddRange((await posts.FindAsync(some, user, cancel)).Values.Where(p => p.Topic == topic.Id && fits(p)));
             return [.. found.OrderBy(p => p.Id)];
         }
         for (Guid? last = null; found.Count <= MaxPosts; )
         {
             var page = await posts.AfterAsync(topic.Id, last, PostReader.MaxMissed, user, cancel);
-            found.AddRange(page.Where(CanMove));
+            found.AddRange(page.Where(fits));
             if (page.Count < PostReader.MaxMissed)
                 break;
             last = page[^1].Id;

@@ -17,16 +17,21 @@ public static class PostPermissions
         if (post.IsErased)
             return T["PostErasedForever"];
         if (post.IsDeleted)
-            return T["RestorePostFirst"];
+            return post.State.Deleted is { IsMoveAway: true } ? T["PostIsElsewhere"] : T["RestorePostFirst"];
         if (post.IsHeld && !post.IsForModerators)
             return T["HeldPostFixed"];
         return user.May(Right.EditPost, post) ? null : T["OnlyAuthorAndModerators"];
     }
 
+    /// <summary>Those who can otherwise edit the post get their form back.</summary>
+    public static Refusal RefusalOfForm(PostView post, ClaimsPrincipal user, string why) =>
+        !post.IsDeleted && user.May(Right.EditPost, post) ? Refusal.Closed(why) : Refusal.Forbidden(why);
+
     /// <summary>Why nobody can react to the post, vote in it or bookmark it; null if its readers can.</summary>
     public static string? WhyNotRespond(PostView post) =>
         post switch
         {
+            { State.Deleted.IsMoveAway: true } => T["PostIsElsewhere"],
             { IsDeleted: true } => T["PostDeleted"],
             { IsForModerators: true } => T["PostForModeratorsOnlyText"],
             { IsHeld: true } => T["PostHeld"],
@@ -46,6 +51,16 @@ public static class PostPermissions
         !post.IsErased
         && post.State.Deleted is { Other: null } deleted
         && (user.May(Right.OverruleDeletion, post) || (user.May(Right.DeletePost, post) && deleted.ById == Identity.AccountOf(user)));
+
+    /// <summary>The reason if <see cref="MayRestore"/> is false for a deleted post.</summary>
+    public static string WhyNotRestore(PostView post, ClaimsPrincipal user) =>
+        post switch
+        {
+            { IsErased: true } => T["PostErasedForever"],
+            { State.Deleted.IsMoveAway: true } => T["PostIsElsewhere"],
+            _ when MayWithdraw(post, user) => T["PostDeletedByStaff"],
+            _ => T["OnlyAuthorAndModerators"],
+        };
 
     /// <summary>Only the author and moderators can see the history of a deleted post. The history of an erased post is not shown.
     /// A moved post can have gone where moderators of its former channel do not read.</summary>

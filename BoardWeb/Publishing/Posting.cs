@@ -105,7 +105,7 @@ public sealed class Posting(
         if (await channels.FindAsync(channel, user, cancel) is not { } target)
             return new Refusal(StatusCodes.Status404NotFound, T["ChannelNotFound"]);
         if (TopicRules.ClosedReason(target, user) is { } closed)
-            return new Refusal(StatusCodes.Status403Forbidden, closed);
+            return Refusal.Closed(closed);
         // Also if the channel has no more readers now, because it can be opened later.
         var readers = Audiences.Named(audience) ?? Audience.Everybody;
         var additions = new List<TopicAddition>();
@@ -209,7 +209,7 @@ public sealed class Posting(
             if (await topics.FindAsync(topic, user, cancel) is not { } current)
                 return new Refusal(StatusCodes.Status404NotFound, T["TopicNotFound"]);
             if (TopicRules.ClosedReason(current, await channels.FindAsync(current.Channel, user, cancel), user) is { } closed)
-                return new Refusal(StatusCodes.Status403Forbidden, closed);
+                return Refusal.Closed(closed);
         }
         var answered = inReplyTo is { } replied ? await posts.FindToWriteAsync(replied, user, cancel) : null;
         if (answered is { IsForModerators: true } && answered.Topic == target.Id)

@@ -51,9 +51,14 @@ public sealed class TopicEditing(
     {
         var onlyTitle = wanted is { Locked: null, Pinned: null, Hidden: null, Channel: null, Audience: null, Title: not null };
         if (!MayChange(topic, user) && !(onlyTitle && MayRename(topic, user)))
-            return Refusal.Forbidden(T["OnlyModeratorsChangeTopics"]);
+        {
+            var isAuthor = onlyTitle && Viewer.Of(user).Account == topic.AuthorId;
+            return isAuthor && await locks.WhyLockedAsync(topic.Id, user, cancel) is { } why
+                ? Refusal.Closed(why)
+                : Refusal.Forbidden(T["OnlyModeratorsChangeTopics"]);
+        }
         if (await locks.WhyTopicIsFixedAsync(topic, user, cancel) is { } locked)
-            return Refusal.Forbidden(locked);
+            return Refusal.Closed(locked);
         var (changes, question) = await PlanAsync(user, topic, wanted, cancel);
         if (question is { IsQuestion: false })
             return question;
@@ -93,7 +98,7 @@ public sealed class TopicEditing(
             && actor.Account == topic.AuthorId
             && TopicRules.WhyNotMoveOwn(await channels.FindAsync(after.Channel, user, cancel), opensTopic: true, user) is { } closed
         )
-            return ([], Refusal.Forbidden(closed));
+            return ([], Refusal.Closed(closed));
         var settled = wanted.Hidden == true && !topic.IsHidden ? await reports.OpenInAsync(topic.Id, actor, cancel) : [];
         var closings = settled.Select(report => new Change(report, DecisionProperty.Handled, DecisionProperty.Yes));
         return ([.. closings, .. ChangesOf(topic, wanted)], question);

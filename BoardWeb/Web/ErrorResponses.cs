@@ -113,9 +113,11 @@ public static class ErrorResponses
     {
         PrepareRetry(context, status);
         context.Response.StatusCode = status;
+        var writes = FailedWrites.Of(context);
+        detail = writes?.After(detail) ?? detail;
         var answer = ErrorFormat.Of(context) is { } format
             ? format.Failure(status, detail ?? ReasonPhrases.GetReasonPhrase(status))
-            : Results.Problem(detail, statusCode: status, instance: context.Request.Path);
+            : Results.Problem(detail, statusCode: status, instance: context.Request.Path, extensions: writes?.Fields);
         return answer.ExecuteAsync(context);
     }
 

@@ -45,6 +45,8 @@ internal sealed class ActingBoard(Replica replica, SmtpSink sink, WebhookReceive
 
     public Letters Letters { get; } = new();
 
+    public WriteFailure Failure { get; } = new();
+
     public Dictionary<string, string> InvitationCodes { get; } = [];
 
     /// <summary>What forms need to know about the servers of the test.</summary>
@@ -80,7 +82,7 @@ internal sealed class ActingBoard(Replica replica, SmtpSink sink, WebhookReceive
     }
 
     /// <summary>Starts a board with the settings of this one.</summary>
-    public Task<HistoryBoard> StartOnAsync(Replica rows) => HistoryBoard.StartAsync(rows.Server, rows.Schema, RemoveBackground, settings =>
+    public Task<HistoryBoard> StartOnAsync(Replica rows) => HistoryBoard.StartAsync(rows.Server, rows.Schema, ChangeServices, settings =>
         {
             settings.StateFolder = _stateFolder;
             settings.Web.PublicUrl = "https://board.example";
@@ -156,8 +158,9 @@ internal sealed class ActingBoard(Replica replica, SmtpSink sink, WebhookReceive
         await receiver.DisposeAsync();
     }
 
-    private static void RemoveBackground(IServiceCollection services)
+    private void ChangeServices(IServiceCollection services)
     {
+        Failure.AddTo(services);
         var hosted = services.Where(service => service.ServiceType == typeof(IHostedService)).ToList();
         foreach (var type in Background)
             services.Remove(

@@ -9,7 +9,8 @@ namespace Connect.BoardWeb.Tests.Histories.Acting;
 /// <summary>What somebody can bring about depends only on their rights, not on the path that they take
 /// (docs/internals/histories.md).</summary>
 [Trait("Run", "slow")]
-public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTests.Stages stages) : IClassFixture<ActingTests.Stages>
+public sealed partial class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTests.Stages stages)
+    : IClassFixture<ActingTests.Stages>
 {
     /// <summary>The steps of a history. In longer ones, few places stay private.</summary>
     private const int Steps = 250;

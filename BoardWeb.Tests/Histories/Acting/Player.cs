@@ -23,6 +23,9 @@ internal sealed class Player(ActingBoard board, Judge judge, Random random)
     /// <summary>Each hole stands for the latest thing of its kind.</summary>
     public bool TakesLatest { get; set; }
 
+    /// <summary>Replaces the judge for tests that check the answers themselves.</summary>
+    public Func<Request, Task<Step>> Send { get; set; } = judge.RunAsync;
+
     private BoardState State => board.State;
 
     /// <summary>Sends lines that name their senders. A refusal is a finding.</summary>
@@ -45,9 +48,9 @@ internal sealed class Player(ActingBoard board, Judge judge, Random random)
             foreach (var line in attempt.Sequel.Prepend(attempt))
             {
                 var request = await RequestAsync(line, values, account);
-                values.Last = await judge.RunAsync(request);
+                values.Last = await Send(request);
                 if (values.Last.IsQuestion && !request.Agrees && Chance(Agreement))
-                    values.Last = await judge.RunAsync(request with { Agrees = true });
+                    values.Last = await Send(request with { Agrees = true });
                 if (!values.Last.IsAccepted && !line.Is("asked"))
                     break;
             }

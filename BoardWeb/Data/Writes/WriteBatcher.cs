@@ -156,7 +156,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             _metrics.WritesRefused.Inc();
             throw new NodeBusyException(why);
         }
-        var pending = new Pending(WriteFence.Guard(write));
+        // What a job writes on the occasion of a request is no part of it.
+        var pending = new Pending(
+            WriteFence.Guard(write),
+            write.Actor.Credential.Kind == CredentialKind.Job ? null : WriteProgress.Current
+        );
         if (!_queue.Writer.TryWrite(pending))
         {
             _metrics.WritesRefused.Inc();
@@ -416,6 +420,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
                 when (e is (DatabaseUnavailableException or TimeoutException) && Stopwatch.GetElapsedTime(began) < TotalTimeout)
             {
                 _metrics.CommitRetries.Inc();
+                batch.ForEach(pending => pending.MayBeSaved = true);
                 _log.LogWarning("The outcome of a batch of {Count} writes is unknown. Checking again: {Reason}", batch.Count, e.Message);
                 if (Stopwatch.GetElapsedTime(began) < AttemptTimeout)
                     await Task.Delay(50);
@@ -720,7 +725,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
 
     private sealed record Positions(string Own, string ExecutedPosition);
 
-    private sealed class Pending(Write write)
+    private sealed class Pending(Write write, WriteProgress? progress = null)
     {
         private readonly TaskCompletionSource<WriteResult> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly long _since = Stopwatch.GetTimestamp();
@@ -737,6 +742,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         public int Size { get; private set; }
 
         public Guid? Existing { get; set; }
+
+        /// <summary>An attempt to commit it has got no answer.</summary>
+        public bool MayBeSaved { get; set; }
 
         public bool Inserts => Existing is null && Rows.Count > 0;
 
@@ -779,9 +787,18 @@ public sealed class WriteBatcher : IHostedService, IDisposable
                 yield return IdNotes.Date(ids.Next(), row.Id, ids.Next());
         }
 
-        public void Succeed(string position, AckResult copies) =>
+        public void Succeed(string position, AckResult copies)
+        {
+            if (Inserts && progress is not null)
+                progress.HasSaved = true;
             _done.TrySetResult(new(Inserts ? _ids : [], Existing, position, copies.Copies, copies.Satisfied));
+        }
 
-        public void Fail(Exception e) => _done.TrySetException(e);
+        public void Fail(Exception e)
+        {
+            if ((MayBeSaved || e is OutcomeUnknownException) && progress is not null)
+                progress.MayHaveSaved = true;
+            _done.TrySetException(e);
+        }
     }
 }

@@ -32,5 +32,5 @@ public sealed class ContributionRules(ReviewPolicy review, NewMembers members, T
     }
 
     private static Refusal? Refused(ClaimsPrincipal user, string? closed) =>
-        (user.WhyBarred(Right.Contribute) ?? closed) is { } why ? Refusal.Forbidden(why) : null;
+        (user.WhyBarred(Right.Contribute) ?? closed) is { } why ? Refusal.Closed(why) : null;
 }

@@ -11,6 +11,6 @@ public sealed class EraseDrawingModel(DrawingErasure erasure) : BoardPage
     public async Task<IActionResult> OnPostAsync(Guid id, string? reason, CancellationToken cancel)
     {
         var (result, _, refusal) = await erasure.EraseAsync(User, id, reason, cancel);
-        return refusal is null ? Written($"/t/{id}", result!) : Refused(refusal.Reason);
+        return refusal is null ? Written($"/t/{id}", result!) : ErrorPage(refusal);
     }
 }

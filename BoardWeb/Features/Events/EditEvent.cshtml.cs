@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Publishing;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
@@ -56,8 +57,6 @@ public sealed class EditEventModel(PostReader posts, EventReader events, EventWr
     /// <param name="date">Null for the form of the whole event.</param>
     public async Task<IActionResult> OnPostAsync([FromQuery] DateOnly? date, CancellationToken cancel)
     {
-        if (await writer.WhyNotChangeAsync(User, Post, ends: false, cancel) is { } why)
-            return Refused(why); // before the form is shown with its errors
         var sent = Request.HasFormContentType ? Request.Form : FormCollection.Empty;
         // The next date can be another one than when the form was opened.
         var day = date ?? Repetition.DayOf(sent["EventShown"]);
@@ -65,6 +64,8 @@ public sealed class EditEventModel(PostReader posts, EventReader events, EventWr
         Shown = Shown is null ? null : Series!.On(day)?.Date ?? Shown;
         Form = EventForm.Of(sent) with { IsOneDate = Form.IsOneDate };
         Scope = sent["EventScope"].FirstOrDefault() ?? Scope;
+        if (await writer.WhyNotChangeAsync(User, Post, ends: false, cancel) is { } why)
+            return Refused(PostPermissions.RefusalOfForm(Post, User, why));
         var (body, invalid) = Form.Read();
         if (body is null)
             return Refused(invalid!);

@@ -30,6 +30,7 @@ internal sealed class EventsFeature : Feature
         PersonalCalendar.Add(services);
         services.AddProjection<EventCommitments>().AddSingleton<ICommitments>(p => p.GetRequiredService<EventCommitments>());
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Events/_NewEvent.cshtml"));
+        services.AddSingleton(new TypedFields("EventPlace"));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Events/_EventLink.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Events/_EventFiles.cshtml") { Applies = HasEvent });
         services.AddSingleton(p => TabOf(p.GetRequiredService<EventDirectory>()));

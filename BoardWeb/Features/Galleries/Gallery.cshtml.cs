@@ -53,7 +53,7 @@ public sealed class GalleryModel(ChannelReader channels, GalleryOrder pictures, 
     public async Task<IActionResult> OnPostAsync(bool oneOfSeveral, CancellationToken cancel)
     {
         if (ContributionRules.WhyClosed(User, Channel) is { } closed)
-            return Refused(closed);
+            return ErrorPage(closed);
         var files = Request.HasFormContentType ? Request.Form.Files.GetFiles("File") : [];
         if (files.Count > 1)
             return await AddAllAsync(files, cancel);
@@ -74,7 +74,7 @@ public sealed class GalleryModel(ChannelReader channels, GalleryOrder pictures, 
     public async Task<IActionResult> OnPostReplaceAsync(Guid stored, Guid? replaced, CancellationToken cancel)
     {
         return ContributionRules.WhyClosed(User, Channel) is { } closed
-            ? Refused(closed)
+            ? ErrorPage(closed)
             : await AnswerAsync(await uploads.AnswerAsync(User, Channel, Key ?? "", stored, replaced, cancel), "", cancel);
     }
 

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Publishing;
 using Microsoft.AspNetCore.Mvc;
@@ -56,7 +57,7 @@ public sealed class PictureModel(ChannelReader channels, GalleryReader pictures,
         if (await OnGetAsync(slug, key, cancel) is NotFoundResult missing)
             return missing;
         if (PostErasure.ReasonFault(reason) is { } fault)
-            return Refused(fault);
+            return Refused(Refusal.Invalid(nameof(reason), fault));
         return Picture.File.Id == file && await writer.EraseAsync(User, Picture, reason!, cancel) is { } result
             ? Written(Picture.Gallery.KindAddress!, result)
             : Outdated();

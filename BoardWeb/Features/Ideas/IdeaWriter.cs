@@ -78,7 +78,7 @@ public sealed class IdeaWriter(
         if (await channels.FindAsync(topic.Channel, user, cancel) is not { } channel || !IdeaChannels.Is(channel.Kind))
             return OtherChannel;
         if (TopicRules.WhyFrozen(channel, user) is { } frozen)
-            return Refusal.Forbidden(frozen);
+            return Refusal.Closed(frozen);
         if (status is not null && !IdeaKinds.Statuses.Contains(status))
             return Refusal.Invalid("status", T["Ideas.ChooseOneOf", string.Join(", ", IdeaKinds.Statuses)]);
         var name = assignee?.Trim();

@@ -40,7 +40,7 @@ public sealed class TriageModel(TopicReader topics, IdeaLists lists, IdeaWriter 
         Written(Address, await writer.ChangeAsync(User, Topic.Id, null, Assignee ?? "", cancel));
 
     public async Task<IActionResult> OnPostVoteAsync(bool gives, string? back, CancellationToken cancel) =>
-        Written(SafeReturn(back ?? Address), await writer.VoteAsync(User, Topic.Id, gives, cancel));
+        WrittenOrErrorPage(SafeReturn(back ?? Address), await writer.VoteAsync(User, Topic.Id, gives, cancel));
 
     protected override async Task<bool> FindAsync(CancellationToken cancel)
     {

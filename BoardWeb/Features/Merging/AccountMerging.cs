@@ -62,7 +62,11 @@ public sealed class AccountMerging(
             throw new NodeBusyException(closed);
         await feed.LatestAsync(cancel);
         if (merged.Into(account.Id)?.Id == into.Id)
+        {
+            // The first request can have failed before this step.
+            await removals.ExtendAsync(into.Id, cancel);
             return await writes.WriteAsync(Write.Nothing);
+        }
         if (WhyNot(account, into) is { } why)
             return Refusal.Conflict(why);
         var result = await writes.WriteAsync(

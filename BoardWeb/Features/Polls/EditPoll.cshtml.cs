@@ -28,9 +28,9 @@ public sealed class EditPollModel(PostReader posts, TopicLocks locks, TimeProvid
 
     public async Task<IActionResult> OnPostAsync(bool discardVotes, CancellationToken cancel)
     {
-        if (_whyNot is { } why)
-            return Refused(why); // before the form is shown with its errors
         Form = Request.HasFormContentType ? PollForm.Of(Request.Form) with { StaysSecret = Form.StaysSecret } : PollForm.Empty;
+        if (_whyNot is { } why)
+            return Refused(PostPermissions.RefusalOfForm(Post, User, why));
         var (body, invalid) = Form.Read();
         return Written(Post.Address, invalid ?? await Writer.SaveAsync(User, Post, body! with { DiscardVotes = discardVotes }, cancel));
     }

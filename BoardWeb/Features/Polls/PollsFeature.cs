@@ -17,6 +17,7 @@ internal sealed class PollsFeature : Feature
         services.AddSingleton<PollReader>().AddSingleton<IPostPart>(p => p.GetRequiredService<PollReader>());
         services.AddSingleton<ITopicField, PollField>().AddSingleton<IExportPart, SecretTotals>();
         services.AddSingleton<IReportedPart, ReportedPoll>().AddSingleton<IUndoRule, PollUndoing>();
+        services.AddSingleton(new TypedFields("PollQuestion", "PollChoices"));
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Polls/_NewPoll.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Polls/_PollLink.cshtml"));
         foreach (var (type, table) in new[] { ("poll", CoreTables.Poll), ("answer-round", CoreTables.AnswerRound) })

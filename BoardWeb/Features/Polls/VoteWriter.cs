@@ -35,7 +35,7 @@ internal sealed class VoteWriter(
             _ when poll.IsSecret && Identity.IsDelegated(user) => T["Polls.NeedsOwnToken"],
             _ => user.WhyBarred(Right.Vote),
         };
-        return why is null ? null : Refusal.Forbidden(why);
+        return why is null ? null : Refusal.Closed(why);
     }
 
     /// <summary>Replaces the user's vote.</summary>

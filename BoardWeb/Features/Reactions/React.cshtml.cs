@@ -17,7 +17,7 @@ public sealed class ReactModel(PostReader posts, ReactionWriter reactions) : Boa
             return NotFound();
         bool? given = (give ?? take) is null ? null : give is not null;
         var outcome = await reactions.GiveAsync(post, User, give ?? take ?? toggle, given, cancel);
-        return outcome.Refusal?.Status == StatusCodes.Status422UnprocessableEntity ? BadRequest() : Written(post.Address, outcome);
+        return WrittenOrErrorPage(post.Address, outcome);
     }
 
     /// <summary>The page of the post has the same address, and gets all other requests.</summary>

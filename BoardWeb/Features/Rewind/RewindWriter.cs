@@ -53,10 +53,12 @@ public sealed class RewindWriter(
             if (preview is null || preview.Digest != order.Digest)
                 return Refusal.Conflict(T["Rewind.Outdated"]);
             var all = new List<UndoWork>();
-            foreach (var plan in preview.Steps.Where(step => step.State == UndoState.Possible).Select(step => step.Plan!).Distinct())
+            var stepsOf = new Dictionary<ModerationPlan, int>();
+            foreach (var (plan, steps) in preview.Steps.Where(step => step.State == UndoState.Possible).CountBy(step => step.Plan!))
             {
                 cancel.ThrowIfCancellationRequested();
                 all.Add(new(new(editing, readers, decisions), user, order.Reason ?? "", order.AllowMoreReaders, services));
+                stepsOf[all[^1].Plan] = steps;
                 await plan(all[^1]);
                 if (!order.AllowMoreReaders && all[^1].Plan.Question is null)
                     all[^1].Plan.Ask(await compared.CompareAsync(user, [.. all[^1].Plan.Draft()]));
@@ -64,7 +66,7 @@ public sealed class RewindWriter(
             var questions = all.Select(work => work.Plan.Question?.Reason).OfType<string>().ToList();
             if (questions.Count > 0 && !order.AllowMoreReaders)
                 return MoreReaders.OfRights(Named(questions));
-            return all.Count == 0 ? await decisions.DecideAsync(user, null, []) : await WriteAsync(user, order, all, compared);
+            return all.Count == 0 ? await decisions.DecideAsync(user, null, []) : await WriteAsync(user, order, all, stepsOf, compared);
         }
         finally
         {
@@ -75,8 +77,16 @@ public sealed class RewindWriter(
     public void Dispose() => _turn.Dispose();
 
     /// <summary>It goes on if the browser stops waiting, and past calls that their writer refuses.</summary>
-    private async Task<Outcome> WriteAsync(ClaimsPrincipal user, RewindOrder order, List<UndoWork> all, ComparedReaders compared)
+    /// <param name="stepsOf">How many of the changes that the preview counts are done with each plan and its calls.</param>
+    private async Task<Outcome> WriteAsync(
+        ClaimsPrincipal user,
+        RewindOrder order,
+        List<UndoWork> all,
+        Dictionary<ModerationPlan, int> stepsOf,
+        ComparedReaders compared
+    )
     {
+        var undone = WriteProgress.Count(stepsOf.Values.Sum());
         var last = await decisions.DecideAsync(user, order.Reason, [new(order.Person, Rewinding.Logged, Times.Iso(order.Since))]);
         var refusals = new List<Refusal>();
         foreach (var call in all.SelectMany(work => work.FirstCalls))
@@ -86,6 +96,7 @@ public sealed class RewindWriter(
             // What could not be closed must not get content back.
             if (refusals.Exists(refusal => refusal.Status == StatusCodes.Status503ServiceUnavailable))
                 break;
+            var withCalls = stage.Where(work => work.Calls.Count > 0).Select(work => work.Plan).ToHashSet();
             foreach (var some in Transactions(stage))
             {
                 var outcome = await SaveAsync(some, order.AllowMoreReaders);
@@ -95,9 +106,15 @@ public sealed class RewindWriter(
                 if (outcome.Refusal is { } stopped)
                     return Refusal.Conflict(T["Rewind.Partly", stopped.Reason]);
                 Note(outcome);
+                undone.Add(some.Where(plan => !withCalls.Contains(plan)).Sum(plan => stepsOf[plan]));
             }
-            foreach (var call in stage.SelectMany(work => work.Calls))
-                Note(await Outcome.OfAsync(order.AllowMoreReaders, call));
+            foreach (var work in stage.Where(work => work.Calls.Count > 0))
+            {
+                var refused = refusals.Count;
+                foreach (var call in work.Calls)
+                    Note(await Outcome.OfAsync(order.AllowMoreReaders, call));
+                undone.Add(refusals.Count == refused ? stepsOf[work.Plan] : 0);
+            }
         }
         if (refusals.Find(refusal => refusal.Errors is [(MoreReaders.Field, _)]) is { } question)
             return question;

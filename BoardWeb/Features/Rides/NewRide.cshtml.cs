@@ -12,7 +12,7 @@ public sealed class NewRideModel(ChannelReader channels, RideWriter writer) : Ri
     public IActionResult OnGet()
     {
         Seats = "3";
-        return ContributionRules.WhyClosed(User, Channel) is { } closed ? Refused(closed) : Page();
+        return ContributionRules.WhyClosed(User, Channel) is { } closed ? ErrorPage(closed) : Page();
     }
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)

@@ -94,7 +94,7 @@ public sealed class RideModel(
         if (!await LoadAsync(slug, ride, cancel))
             return NotFound();
         var (_, write, refusal) = await writer.EraseAsync(User, Channel, ride, reason, cancel);
-        return refusal is null ? Written(Channel.KindAddress!, write!) : Refused(refusal.Reason);
+        return refusal is null ? Written(Channel.KindAddress!, write!) : Refused(refusal);
     }
 
     private async Task<bool> LoadAsync(string slug, string id, CancellationToken cancel)

@@ -60,7 +60,7 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
         if (WhyNot(topic, user) is { } refusal)
             return refusal;
         if (await locks.WhyTopicIsFixedAsync(topic, user, cancel) is { } locked)
-            return Refusal.Forbidden(locked);
+            return Refusal.Closed(locked);
         if (writes.Closed is { } why)
             throw new NodeBusyException(why);
         var known = await SharedWithAsync(topic.Channel, user, cancel);

@@ -19,12 +19,19 @@ public sealed record Refusal(int Status, IReadOnlyList<(string Field, string Mes
     /// <summary>It is the question of <see cref="Access.MoreReaders"/>, which the user can confirm.</summary>
     public bool IsQuestion => Status == StatusCodes.Status422UnprocessableEntity && Errors is [(Access.MoreReaders.Field, _)];
 
+    /// <inheritdoc cref="Closed"/>
+    public bool IsClosed { get; private init; }
+
     /// <summary>The text of a post is the reason.</summary>
     public static Refusal OfBody(string message) => Invalid("body", message);
 
     public static Refusal Invalid(string field, string message) => new(StatusCodes.Status422UnprocessableEntity, [(field, message)]);
 
     public static Refusal Forbidden(string message) => new(StatusCodes.Status403Forbidden, message);
+
+    /// <summary>The user may see the form, but its place takes no such change now: it is locked or archived, for example. The API answers
+    /// 403, and a page shows its form again.</summary>
+    public static Refusal Closed(string message) => new(StatusCodes.Status403Forbidden, message) { IsClosed = true };
 
     public static Refusal Of(NotAllowedException refused) =>
         refused.IsQuestion ? Invalid(Access.MoreReaders.Field, refused.Message) : Forbidden(refused.Message);

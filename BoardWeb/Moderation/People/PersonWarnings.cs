@@ -49,5 +49,10 @@ public sealed class PersonWarnings(DecisionReader reader, DecisionWriter writer,
     }
 
     private static Refusal? WhyNot(ClaimsPrincipal user, AccountView person) =>
-        !person.IsClosed && user.May(Right.Ban, person) ? null : Refusal.Forbidden(T["ReadOnlyNotAllowed"]);
+        person switch
+        {
+            _ when !user.May(Right.Ban, person) => Refusal.Forbidden(T["ReadOnlyNotAllowed"]),
+            { IsClosed: true } => Refusal.Forbidden(T["Closing.IsClosed"]),
+            _ => null,
+        };
 }

@@ -109,11 +109,11 @@ public sealed class PersonModel(
     public async Task<IActionResult> OnPostPictureAsync([FromServices] AvatarStorage avatarStorage)
     {
         if (Panel is not { MayBan: true })
-            return Refused();
+            return NotForPerson();
         if (avatars.AddressOf(Person.Id) is { } picture && IsOutdated(picture))
             return Outdated();
         return PostRules.Reason(Reason) is { } fault
-            ? Refused(fault)
+            ? await AnswerAsync(Refusal.Invalid(nameof(Reason), fault))
             : Written(Here, await avatarStorage.RemoveAsync(User, Person.Id, Reason));
     }
 
@@ -125,7 +125,7 @@ public sealed class PersonModel(
     public async Task<IActionResult> OnPostRoleAsync()
     {
         if (Panel is not { MayGiveRole: true })
-            return Refused();
+            return NotForPerson();
         return RequiresRecentSignInAttribute.Redirect(HttpContext)
             ?? WrittenOrErrorPage(Here, await moderation.GiveRoleAsync(User, Person, Role, Reason));
     }
@@ -133,7 +133,7 @@ public sealed class PersonModel(
     public async Task<IActionResult> OnPostResetAsync([FromServices] PasswordResets resets, [FromServices] AccessMails mails)
     {
         if (Panel is not { MayGiveRole: true } panel)
-            return Refused();
+            return NotForPerson();
         if (RequiresRecentSignInAttribute.Redirect(HttpContext) is { } again)
             return again;
         var (code, _) = await resets.MakeAsync(Person, Me!.Value);
@@ -166,6 +166,9 @@ public sealed class PersonModel(
     }
 
     private string Here => Panel?.Back ?? $"/u/{Person.Id}";
+
+    /// <summary>The panel does not offer the action. That is so for everybody if the account was closed meanwhile.</summary>
+    private StatusCodeResult NotForPerson() => Refused(Person.IsClosed ? T["Closing.IsClosed"] : null);
 
     /// <summary>A redirect, the profile with the errors of the form, or an error page.</summary>
     private async Task<IActionResult> AnswerAsync(Outcome outcome)
@@ -200,7 +203,7 @@ public sealed class PersonModel(
     )
     {
         if (Panel is not { MayBan: true })
-            return Refused();
+            return NotForPerson();
         if (days is not (>= 0 and <= PersonPanel.MaxDays))
             return await AnswerAsync(Refusal.Invalid(invalid.Field, invalid.Message));
         return await AnswerAsync(await restrict(User, Person, days == 0 ? null : time.GetUtcNow().AddDays(days.Value), Reason));

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Moderation.People;
@@ -125,7 +126,8 @@ public sealed class AdminMembersModel(
             return Ask(new(action.Title, T["Members.AppliesTo", names], action.Title) { Hint = hint });
         }
         DateTimeOffset? until = action.NeedsDays ? time.GetUtcNow().AddDays(Days.GetValueOrDefault()) : null;
-        var refusals = await Task.WhenAll(people.Select(person => WhyNotAsync(action, new(User, person, until, Reason))));
+        var done = WriteProgress.Count(people.Count);
+        var refusals = await Task.WhenAll(people.Select(person => WhyNotAsync(action, new(User, person, until, Reason), done)));
         var skipped = people.Zip(refusals, (person, why) => (person.Name, Why: why)).Where(each => each.Why.Length > 0).ToList();
         skipped.AddRange(ids.Except(people.Select(person => person.Id)).Select(id => ($"{id}", T["Members.Unknown"])));
         Result = (action.Title, ids.Count - skipped.Count, skipped);
@@ -144,8 +146,13 @@ public sealed class AdminMembersModel(
     }
 
     /// <returns>Empty if it was done.</returns>
-    private static async Task<string> WhyNotAsync(MemberAction action, MemberOrder order) =>
-        order.Account.IsClosed ? T["Closing.IsClosed"] : (await action.RunAsync(order)).Refusal?.Reason ?? "";
+    private static async Task<string> WhyNotAsync(MemberAction action, MemberOrder order, ChangeCount done)
+    {
+        var why = order.Account.IsClosed ? T["Closing.IsClosed"] : (await action.RunAsync(order)).Refusal?.Reason;
+        if (why is null)
+            done.Add();
+        return why ?? "";
+    }
 
     private string? FaultOf(MemberAction action)
     {

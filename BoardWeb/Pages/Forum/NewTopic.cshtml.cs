@@ -74,9 +74,9 @@ public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader
             return NotFound();
         var channel = Channel ?? Channels.FirstOrDefault(c => c.HasSlug(In));
         if (channel is null)
-            ModelState.AddModelError(nameof(In), T["ChooseChannel"]);
+            ModelState.AddModelError(nameof(In), await WhyNotOfferedAsync(cancel) ?? T["ChooseChannel"]);
         else if (files is { Count: > 0 } && TopicRules.ClosedReason(channel, User) is { } closed)
-            return Refused(closed); // before the files are stored
+            return Refused(Refusal.Closed(closed)); // before the files are stored
         await PrepareBodyAsync(files, preview, cancel);
         if (Preview is null && Templates.TryGetValue(channel?.Id ?? Guid.Empty, out var template))
             AddError(nameof(Body), Body?.ReplaceLineEndings("\n").Trim() == template.Trim() ? T["Template.Unchanged"] : null);
@@ -98,6 +98,10 @@ public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader
         var hasTasks = !posted.IsHeld && Body is { } text && TaskLines.MayBeIn(text) && TaskLines.ShownIn(text).Count > 0;
         return await PostedAsync(Place, $"/t/{posted.Topic}", posted.Write, cancel, hasTasks ? Confirmation.TasksPosted : null);
     }
+
+    /// <summary>The selected channel can have been closed while they typed.</summary>
+    private async Task<string?> WhyNotOfferedAsync(CancellationToken cancel) =>
+        In is not null && await channels.FindAsync(In, User, cancel) is { } chosen ? TopicRules.ClosedReason(chosen, User) : null;
 
     private async Task<bool> LoadAsync(string? slug, CancellationToken cancel)
     {

@@ -215,7 +215,7 @@ public sealed class TopicModel(
             return NotFound();
         (InReplyTo, HasMoreReaders) = (place.InReplyTo, place.HasMoreReaders);
         if (files is { Count: > 0 } && await pages.FindWhyClosedAsync(topic, User, cancel) is { } closed)
-            return Refused(closed); // before the files are stored
+            return await RefusedAsync(topic, Refusal.Closed(closed), cancel); // before the files are stored
         await PrepareBodyAsync(files, preview, cancel);
         InReplyTo = (await pages.FindAnsweredAsync(topic, InReplyTo, User, cancel))?.Id;
         if (Preview is not null || !ModelState.IsValid || HasMoreReaders)
@@ -228,25 +228,29 @@ public sealed class TopicModel(
         var result = IsTrue("IsAnother")
             ? await posting.ReplyAsync(User, topic.Id, Body, InReplyTo, key, cancel, marksRead: false)
             : await posting.ReplyFromFormAsync(User, topic.Id, Body, InReplyTo, key, cancel);
-        if (result.Refusal is not { } refusal)
-            return await RepliedAsync(topic, result.Posted, cancel);
-        await LoadAsync(topic, PageFrom.End, null, cancel);
-        return Refused(refusal);
+        return result.Refusal is { } refusal
+            ? await RefusedAsync(topic, refusal, cancel)
+            : await RepliedAsync(topic, result.Posted, cancel);
     }
 
     public async Task<IActionResult> OnPostAttentionAsync(string? level, [FromServices] NotificationLevels levels, CancellationToken cancel)
     {
         if (await topics.FindAsync(RouteId, User, cancel) is not { } topic)
             return NotFound();
-        var outcome = await levels.ChooseAsync(Me!.Value, topic.Id, level, cancel);
-        return outcome.Result is { } result ? Written($"/t/{topic.Id}", result) : BadRequest();
+        return WrittenOrErrorPage($"/t/{topic.Id}", await levels.ChooseAsync(Me!.Value, topic.Id, level, cancel));
     }
 
     /// <summary>Adds people to a private conversation.</summary>
-    public async Task<IActionResult> OnPostAddAsync(string? to, [FromServices] Participants participants, CancellationToken cancel) =>
-        await topics.FindAsync(RouteId, User, cancel) is { IsConversation: true } topic
-            ? WrittenOrErrorPage(topic.Address, await participants.AddAsync(topic, to, User, cancel))
-            : NotFound();
+    public async Task<IActionResult> OnPostAddAsync(string? to, [FromServices] Participants participants, CancellationToken cancel)
+    {
+        if (await topics.FindAsync(RouteId, User, cancel) is not { IsConversation: true } topic)
+            return NotFound();
+        var outcome = await participants.AddAsync(topic, to, User, cancel);
+        if (outcome.Result is { } result)
+            return Written(topic.Address, result);
+        Body = (await FindKeptAsync(FormPlace.OfReply(topic.Id), cancel))?.Body;
+        return await RefusedAsync(topic, outcome.Refusal!, cancel);
+    }
 
     /// <summary>Leaves a private conversation.</summary>
     public async Task<IActionResult> OnPostLeaveAsync([FromServices] Participants participants, CancellationToken cancel) =>
@@ -264,6 +268,12 @@ public sealed class TopicModel(
             IsReadOften = Shown.Posts.IsKept,
         };
         return HttpContext.RequestServices.GetRequiredService<MemberParts>().WithLayoutAsync(this, shape);
+    }
+
+    private async Task<IActionResult> RefusedAsync(TopicView topic, Refusal refusal, CancellationToken cancel)
+    {
+        await LoadAsync(topic, PageFrom.End, null, cancel);
+        return Refused(refusal);
     }
 
     private async Task<IActionResult> RepliedAsync(TopicView topic, Posted posted, CancellationToken cancel)

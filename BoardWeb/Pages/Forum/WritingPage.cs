@@ -36,8 +36,11 @@ public abstract class WritingPage : BoardPage
 
     protected IFormKeeper? Keeper => HttpContext.RequestServices.GetService<IFormKeeper>();
 
+    /// <summary>False also for the other forms of a page, whose answers must leave the draft as it is.</summary>
+    private bool SendsBody => HttpMethods.IsPost(Request.Method) && Request.HasFormContentType && Request.Form.ContainsKey(nameof(Body));
+
     protected Composer ComposerFor(FormPlace place, string id, string label, int rows) =>
-        new(DraftOf(place), id, label, rows, Body, IsTyped || !HttpMethods.IsGet(Request.Method), Kept, Preview);
+        new(DraftOf(place), id, label, rows, Body, IsTyped || SendsBody, Kept, Preview);
 
     /// <summary>Reads the draft of this user. Returns null if there is none, or an empty one.</summary>
     protected async Task<FormText?> FindKeptAsync(FormPlace place, CancellationToken cancel)

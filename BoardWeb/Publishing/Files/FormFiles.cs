@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Files;
 using Microsoft.AspNetCore.Mvc.ModelBinding;
 
@@ -47,12 +48,18 @@ public sealed class FormFiles(FileStorage storage)
             return [];
         }
         List<StoredFile> saved = [];
+        var count = WriteProgress.Count(files?.Count ?? 0);
         foreach (var file in files ?? [])
         {
             if (await StoreAsync(file, user, cancel) is var stored && stored.File is { } kept)
+            {
                 saved.Add(kept);
+                count.Add();
+            }
             else
+            {
                 faults.AddModelError(Field, $"{FileRules.Name(file.FileName, FileKind.Text)[..^4]}: {stored.Fault}");
+            }
         }
         return saved;
     }

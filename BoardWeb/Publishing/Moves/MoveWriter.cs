@@ -28,7 +28,7 @@ public sealed class MoveWriter(BoardDatabase database, WriteBatcher writes, Chan
         return counts.GroupBy(count => Ids.Of(count.Post), count => count.Rows).ToDictionary(post => post.Key, post => post.Max());
     }
 
-    /// <param name="posts">At least one.</param>
+    /// <param name="posts">Without any, it waits for the copies of earlier writes.</param>
     /// <param name="counts">From <see cref="CountAsync"/>.</param>
     internal async Task<WriteResult> WriteAsync(
         MoveRows move,
@@ -37,7 +37,10 @@ public sealed class MoveWriter(BoardDatabase database, WriteBatcher writes, Chan
         CancellationToken cancel
     )
     {
+        if (posts.Count == 0)
+            return await writes.WriteAsync(Write.Nothing);
         var last = WriteResult.Unchanged;
+        var moved = WriteProgress.Count(posts.Count);
         foreach (var some in Batches(posts, counts))
         {
             var families = await database.ReadAsync(c => PostFamilies.Of(c, some.Select(post => post.Id)), cancel);
@@ -45,6 +48,7 @@ public sealed class MoveWriter(BoardDatabase database, WriteBatcher writes, Chan
             var reportedAt = move.TakesOnlyReturningReports ? earlier.Select(post => post.Id).ToList() : null;
             var attached = await database.ReadAsync(c => new AttachedRows(c, some, Writable, move.TakesAllReports, reportedAt), cancel);
             last = await writes.WriteAsync(move.Of(some, families, attached));
+            moved.Add(some.Count);
         }
         return last;
     }

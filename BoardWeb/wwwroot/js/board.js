@@ -226,7 +226,7 @@ function loadCards(event) {
 
 // --- Actions on posts ----------------------------------------------------------------------------------------------------
 
-// A click on a link with data-send posts its data to that address. For guests and after an error, the link leads to a page with the form.
+// A click on a link with data-send posts its data to that address. For guests and after a failure, the link leads to the form's page.
 async function send(event) {
   const link = event.target.closest('a[data-send]');
   if (!link || !isMember || event.ctrlKey || event.metaKey || event.shiftKey) return;
@@ -238,7 +238,9 @@ async function send(event) {
   try {
     // The answer is the topic with the changed post.
     const answer = await request(new URL(link.dataset.send, link), { method: 'POST', body, attempts });
-    const fresh = answer.ok && new DOMParser().parseFromString(await answer.text(), 'text/html').getElementById(post.id);
+    const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
+    if ((await requests)?.showRefusal(page, link.isConnected ? link.parentElement : document.getElementById(post.id))) return;
+    const fresh = answer.ok && page.getElementById(post.id);
     if (!fresh) throw new Error();
     localTimes(fresh);
     const there = document.getElementById(post.id);

@@ -80,6 +80,25 @@ export async function request(address, options = {}) {
 }
 
 /**
+ * Why the board has refused a form (RefusedForm.cs).
+ * @param {Document} page Its answer.
+ */
+export const refusalIn = page => page.querySelector('meta[name=refusal]')?.getAttribute('content') ?? null;
+
+/**
+ * Shows that reason instead of an earlier one. False if the answer has none.
+ * @param {Document} page
+ * @param {Element | null} place
+ */
+export function showRefusal(page, place) {
+  document.querySelector('.refusal')?.remove();
+  const textContent = refusalIn(page);
+  if (!textContent || !place) return false;
+  place.append(Object.assign(document.createElement('span'), { className: 'fault refusal', role: 'alert', textContent }));
+  return true;
+}
+
+/**
  * Posts a file once. It can take any time while its bytes move, which fetch would not report.
  * @param {string} address
  * @param {Blob | FormData | undefined} body

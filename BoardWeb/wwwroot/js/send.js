@@ -29,8 +29,9 @@ const maxKeptAlive = 15000;
  * @param {Response} answer
  */
 async function reasonIn(answer) {
-  if (![413, 422, 429].includes(answer.status)) return null;
+  if (![403, 404, 413, 422, 429].includes(answer.status)) return null;
   const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
+  if (answer.status <= 404) return requests.refusalIn(page);
   return page.querySelector('#reply .field-validation-error')?.textContent || null;
 }
 

@@ -1,0 +1,74 @@
+using System.Net;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Tests.Moderation;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.BoardWeb.Web;
+using Microsoft.AspNetCore.Diagnostics;
+using Microsoft.AspNetCore.Http;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Pages;
+
+/// <summary>Where refusals appear in a browser without scripts. <c>ActingTests</c> goes through all forms.</summary>
+[Trait("Run", "slow")]
+public sealed class RefusedFormTests(MariaDbStage ring)
+{
+    [Fact]
+    public async Task A_mistyped_name_stays_in_the_open_form_of_its_conversation()
+    {
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var talk = await ann.CallAsync(
+            "POST conversations",
+            new
+            {
+                to = (string[])[ben.Name],
+                title = "Hello",
+                body = "For you",
+            }
+        );
+        await ann.Browser.GoAsync($"/t/{talk["id"]}");
+
+        var page = await ann.Browser.SendAsync("#add", ("to", "Nobdy Here"));
+
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, ann.Browser.Status);
+        Assert.Equal("Nobdy Here", page.QuerySelector("details[open] #add-to")!.GetAttribute("value"));
+        Assert.Contains("Nobdy Here", page.QuerySelector("#add + .fault")!.TextContent);
+        Assert.Null(page.QuerySelector("#typed, [data-typed=yes]"));
+    }
+
+    [Fact]
+    public async Task A_reply_to_a_locked_topic_stays_on_its_page_and_one_to_a_hidden_topic_looks_like_one_to_no_topic()
+    {
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        var (topic, _) = await mona.TopicAsync("general", "Tea");
+        var form = (AngleSharp.Html.Dom.IHtmlFormElement)(await sam.Browser.GoAsync($"/t/{topic}")).QuerySelector("#reply")!;
+        (string, string)[] reply = [("Body", "About <b>Tea</b>"), ("Password", "not for pages")];
+        await mona.CallAsync($"PATCH topics/{topic}", new { locked = true });
+
+        var locked = await sam.Browser.SendFormAsync(form, reply);
+        Assert.Equal(HttpStatusCode.Forbidden, sam.Browser.Status);
+        Assert.StartsWith("Tea", locked.QuerySelector("h1")!.TextContent);
+        Assert.Contains("locked", locked.QuerySelector("[role=alert]")!.TextContent);
+        Assert.Equal("About <b>Tea</b>", locked.QuerySelector("#typed textarea")!.TextContent);
+
+        await mona.CallAsync($"PATCH topics/{topic}", new { hidden = true });
+        var hidden = (await sam.Browser.SendFormAsync(form, reply)).Source.Text;
+        form.SetAttribute("action", "/t/01920000-0000-7000-8000-000000000000");
+        Assert.Equal(hidden, (await sam.Browser.SendFormAsync(form, reply)).Source.Text);
+        Assert.Contains("About &lt;b&gt;Tea", hidden);
+        Assert.DoesNotContain("not for pages", hidden);
+    }
+
+    [Fact]
+    public void A_commit_without_an_answer_is_never_called_unsaved()
+    {
+        var context = new DefaultHttpContext { Request = { Method = HttpMethods.Post } };
+        context.Features.Set(new WriteProgress());
+        context.Features.Set<IExceptionHandlerFeature>(new ExceptionHandlerFeature { Error = new OutcomeUnknownException("") });
+
+        Assert.Equal(new("unknown", null), FailedWrites.Of(context));
+    }
+}
