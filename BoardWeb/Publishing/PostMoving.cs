@@ -94,6 +94,10 @@ public sealed class PostMoving(
             { } invalid
         )
             return new(from.Id, 0, WriteResult.Unchanged, invalid);
+        var moved = await FindAsync(from, chosen, CanMove, user, cancel);
+        // Before the search for moved posts, which would read all of a long topic.
+        if (moved.Count > MaxPosts)
+            return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
         var earlier = await FindMovedAsync(from, chosen, user, cancel);
         target ??= await BegunSplitAsync(from, to, earlier.Select(pair => pair.Copy.Topic), user, cancel);
         earlier = earlier.FindAll(pair => pair.Copy.Topic == target?.Id);
@@ -110,13 +114,8 @@ public sealed class PostMoving(
         if (refusal is not null && !(refusal.IsQuestion && to.AllowMoreReaders))
             return new(from.Id, 0, WriteResult.Unchanged, refusal);
         var after = (channel?.Readers ?? default).Narrowed(target?.Audience ?? kept);
-        var moved = await FindAsync(from, chosen, CanMove, user, cancel);
         if (moved.Count + earlier.Count == 0)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNothing"]));
-        if (moved.Count == 0 && from.IsMerged)
-            return new(target!.Id, 0, await writes.WriteAsync(Write.Nothing));
-        if (moved.Count > MaxPosts)
-            return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
         var counts = await writer.CountAsync(moved, cancel);
         if (counts.Values.Any(rows => rows > MoveWriter.MaxRows))
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooManyAnswers", MoveWriter.MaxRows]));
@@ -152,7 +151,7 @@ public sealed class PostMoving(
             .Select(p => (Post: p, Place: move.PlaceOf(p)))
             .Concat(earlier.Where(pair => !pair.Copy.IsHeld).Select(pair => (pair.Post, Place: pair.Copy.Id)));
         await readers.CopyAsync(from, to.Topic is null ? null : target, move.Target, [.. placed.OrderBy(pair => pair.Post.Id)], cancel);
-        if (chosen is not null)
+        if (chosen is not null || (moved.Count == 0 && from.IsMerged))
             return new(move.Target, moved.Count, result);
         // At the end, so that readers can reach the posts at any time.
         result = await writes.WriteAsync(new(move.OfMerge));
