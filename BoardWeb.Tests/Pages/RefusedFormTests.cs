@@ -1,11 +1,14 @@
 using System.Net;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Pages;
@@ -56,10 +59,38 @@ public sealed class RefusedFormTests(MariaDbStage ring)
 
         await mona.CallAsync($"PATCH topics/{topic}", new { hidden = true });
         var hidden = (await sam.Browser.SendFormAsync(form, reply)).Source.Text;
+        Assert.Equal(HttpStatusCode.NotFound, sam.Browser.Status);
         form.SetAttribute("action", "/t/01920000-0000-7000-8000-000000000000");
         Assert.Equal(hidden, (await sam.Browser.SendFormAsync(form, reply)).Source.Text);
         Assert.Contains("About &lt;b&gt;Tea", hidden);
         Assert.DoesNotContain("not for pages", hidden);
+    }
+
+    [Fact]
+    public void Only_typed_words_are_shown_again()
+    {
+        using var services = new ServiceCollection().BuildServiceProvider();
+        var context = new DefaultHttpContext { RequestServices = services };
+        const string Sent = "Title=Tea&Password=secret&Code=123456&Remarks=autofilled&Rules=true";
+        context.Request.Form = new FormCollection(QueryHelpers.ParseQuery(Sent));
+
+        Assert.Equal(("Title", "Tea"), Assert.Single(RefusedForm.Of(context, []).Typed));
+    }
+
+    [Fact]
+    public async Task A_form_that_is_too_large_to_be_read_says_where_its_text_is()
+    {
+        await using var services = new ServiceCollection().BuildServiceProvider();
+        var context = new DefaultHttpContext { RequestServices = services, Request = { Method = HttpMethods.Post } };
+        context.Items[ErrorResponses.ReasonKey] = "At most 100 MB.";
+        var page = new ErrorModel(ring.A.Service<IWriteState>()) { PageContext = new() { HttpContext = context } };
+
+        await page.OnPostAsync(StatusCodes.Status413PayloadTooLarge);
+
+        Assert.Contains("too large", page.Heading);
+        Assert.Contains("your text is still in the form", page.Advice);
+        Assert.Equal("At most 100 MB.", page.Detail);
+        Assert.Null(page.RefusalOfForm);
     }
 
     [Fact]

@@ -28,9 +28,12 @@ public sealed class ErrorModel(IWriteState writes) : PageModel
     /// <summary>What was typed into the form that failed, so that the user can copy it.</summary>
     public RefusedForm? Form { get; private set; }
 
-    /// <summary>What a script shows beside the form that it has sent; null if the user needs this whole page.</summary>
+    /// <summary>What a script shows beside the form that it has sent; null if the user needs this whole page. A form that is too large
+    /// may not have been read, so only the browser's own way back has its text.</summary>
     public string? RefusalOfForm =>
-        Form is not null && Response.StatusCode is > 401 and < 500 && SignInAddress is null && !IsForMembersOnly ? Detail ?? Advice : null;
+        Form is not null && Response.StatusCode is > 401 and < 500 and not 413 && SignInAddress is null && !IsForMembersOnly
+            ? Detail ?? Advice
+            : null;
 
     /// <summary>The page that has the refused form; null if the browser does not name it.</summary>
     public string? BackAddress
@@ -101,6 +104,7 @@ public sealed class ErrorModel(IWriteState writes) : PageModel
         (Heading, Advice) = status switch
         {
             403 when IsForMembersOnly => (T["MembersOnlyTitle"], User.WhyBarred(Right.Contribute) ?? T["MembersOnly"]),
+            413 => (T["Error413"], T["Error413Advice"]),
             // A status does not tell a missing right from a locked topic, so only the reason says why.
             _ when reason is not null => (T["ErrorRefused"], null),
             400 => (T["Error400"], T["Error400Advice"]),
@@ -108,7 +112,6 @@ public sealed class ErrorModel(IWriteState writes) : PageModel
             404 when HttpMethods.IsPost(Request.Method) => (T["ErrorRefused"], T["Error404Form"]),
             404 => (T["Error404"], T["Error404Advice"]),
             409 => (T["Error409"], T["Error409Advice"]),
-            413 => (T["Error413"], T["Error413Advice"]),
             429 => (T["Error429"], T["Error429Advice", Response.Headers.RetryAfter.ToString()]),
             503 when Cause is NotArrivedException => (T["ErrorNotArrived"], T["ErrorNotArrivedAdvice"]),
             503 when writes.WhyOnlyRead is not null => (T["ErrorReadOnly"], T["ErrorReadOnlyAdvice"]),

@@ -9,13 +9,13 @@ using Microsoft.AspNetCore.Mvc.Rendering;
 namespace Connect.BoardWeb.Pages;
 
 /// <summary>Names fields of forms into which people type their own words. A refusal shows these again. It is a list, so that it never shows
-/// a password or a hidden value.</summary>
+/// a password, a code or the trap for robots.</summary>
 public sealed record TypedFields(params string[] Names)
 {
     public static TypedFields OfCore { get; } =
         new([
             .. "Title Subject Name Slug Label Address From To Into People Owners Assignee Tags".Split(' '),
-            .. "Body Text Line Message Description About Note Reason Remarks Welcome Rules Contact".Split(' '),
+            .. "Body Text Line Message Description About Note Reason Welcome Rules Contact".Split(' '),
             .. "Css Word Entries Addresses SignUpQuestion SignUpAnswers".Split(' '),
         ]);
 }
@@ -50,8 +50,8 @@ public sealed partial record RefusedForm(IReadOnlyList<string> Reasons, IReadOnl
         var typed =
             from name in http.RequestServices.GetServices<TypedFields>().Prepend(TypedFields.OfCore).SelectMany(fields => fields.Names)
             let text = form[name].FirstOrDefault()
-            // Some forms use these names for a choice.
-            where !string.IsNullOrWhiteSpace(text) && !Guid.TryParse(text, out _)
+            // Some forms use these names for a switch or a choice.
+            where !string.IsNullOrWhiteSpace(text) && text is not ("true" or "false") && !Guid.TryParse(text, out _)
             select (name, text);
         return new(reasons, [.. typed]);
     }
