@@ -231,7 +231,8 @@ public sealed record MoveBody(IReadOnlyList<Guid>? Posts, Guid? To, string? Titl
 
 /// <param name="Topic">The topic that has the posts now.</param>
 /// <param name="Posts">The number of moved posts.</param>
-public sealed record MovedItem(Guid Topic, int Posts, string Node, int Copies);
+/// <param name="Audience">Who can read them now: everybody, members, people or moderators.</param>
+public sealed record MovedItem(Guid Topic, int Posts, string Node, int Copies, string Audience);
 
 /// <param name="Role"><c>reader</c>, <c>member</c>, <c>moderator</c> or <c>administrator</c>.</param>
 public sealed record RoleBody(string? Role, string? Reason);

@@ -116,7 +116,11 @@ internal static class ModerationEndpoints
         );
         return moved.Refusal is { } refusal
             ? call.Refused(refusal)
-            : Done($"/t/{moved.Topic}", new MovedItem(moved.Topic, moved.Posts, call.Node, moved.Write.Copies), moved.Write);
+            : Done(
+                $"/t/{moved.Topic}",
+                new MovedItem(moved.Topic, moved.Posts, call.Node, moved.Write.Copies, Audiences.NameOf(moved.Audience)),
+                moved.Write
+            );
     }
 
     private static async Task<IResult> GetAccount(Guid id, ApiCall call, AccountReader accounts, NewMembers members, TimeProvider time)

@@ -22,6 +22,9 @@ namespace Connect.BoardWeb.Publishing;
 /// moderators of a channel, true only lets posts leave a hidden topic.</param>
 public sealed record MoveTarget(Guid? Topic, string? Title = null, Guid? Channel = null, bool AllowMoreReaders = false)
 {
+    /// <summary>If false, a new topic is refused that only moderators could read, unless that holds for the posts or the channel.</summary>
+    public bool AllowFewerReaders { get; init; } = true;
+
     /// <summary>A rewind takes the posts back, and held ones are as they were in that topic. So its moderators learn nothing new.</summary>
     internal bool IsReturn { get; init; }
 
@@ -33,7 +36,11 @@ public sealed record MoveTarget(Guid? Topic, string? Title = null, Guid? Channel
 /// <param name="Topic">The topic that has the posts now.</param>
 /// <param name="Posts">The number of moved posts.</param>
 /// <param name="Refusal">Why nothing was moved; null if it was allowed.</param>
-public sealed record PostsMoved(Guid Topic, int Posts, WriteResult Write, Refusal? Refusal = null);
+public sealed record PostsMoved(Guid Topic, int Posts, WriteResult Write, Refusal? Refusal = null)
+{
+    /// <summary>Who can read the posts now.</summary>
+    public Audience Audience { get; init; }
+}
 
 /// <summary>Moves posts to another topic, for moderators. Rows never change, so a moved post is a new row with the same author, time and
 /// text, and the old one is deleted with a link to it (docs/adr/0035).</summary>
@@ -83,7 +90,7 @@ public sealed class PostMoving(
                         ? T["MoveNoTopic"]
                         : null
                 ),
-                ("title", to.Topic is null ? await TitleFaultAsync() : null),
+                ("title", await TitleFaultAsync()),
                 (
                     "channel",
                     to.Topic is null && (channel is null or { IsDeleted: true } || IsConversation(from)) ? T["NoSuchChannel"] : null
@@ -128,6 +135,9 @@ public sealed class PostMoving(
         var present = target is null ? null : await database.ReadAsync(c => FirstPost.Of(c, target.Id), cancel);
         if (new[] { present, opening?.Id }.Min() is not { } first)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNeedsPublic"]));
+        var closes = kept == Audience.Moderators && before.Audience != kept && channel?.Readers.Audience != kept;
+        if (target is null && closes && !to.AllowFewerReaders)
+            return Refused(StatusCodes.Status422UnprocessableEntity, ("allowFewerReaders", T["MoveHasFewerReaders"]));
         // The move shows a merged topic again, but no other hidden one.
         if (target is { IsHidden: true, IsMerged: false, IsMergedByEarlierRelease: false })
             after = new(Audience.Moderators);
@@ -143,17 +153,21 @@ public sealed class PostMoving(
         var result = await writer.WriteAsync(move, [.. moved.OrderBy(post => post != opening)], counts, cancel);
         await readers.CopyAsync(from, target, move.Target, [.. moved.Where(p => !p.IsHeld).Select(p => (p, move.PlaceOf(p)))], cancel);
         if (chosen is not null)
-            return new(move.Target, moved.Count, result);
+            return new(move.Target, moved.Count, result) { Audience = after.Audience };
         // At the end, so that readers can reach the posts at any time.
         result = await writes.WriteAsync(new(move.OfMerge));
         // Replies that were posted in the meantime.
         var late = await FindAsync(from, null, user, cancel);
         if (late.Count > 0)
             result = await writer.WriteAsync(move, late, counts, cancel);
-        return new(move.Target, moved.Count + late.Count, result);
+        return new(move.Target, moved.Count + late.Count, result) { Audience = after.Audience };
 
-        async Task<string?> TitleFaultAsync() =>
-            PostRules.Title(to.Title) ?? await review.NameFaultAsync(user, to.Title, ReviewPolicy.OnBoard(Audience.Members), cancel);
+        async Task<string?> TitleFaultAsync()
+        {
+            if (to.Topic is not null)
+                return string.IsNullOrWhiteSpace(to.Title) ? null : T["MoveTitleOrTopic"];
+            return PostRules.Title(to.Title) ?? await review.NameFaultAsync(user, to.Title, ReviewPolicy.OnBoard(Audience.Members), cancel);
+        }
 
         PostsMoved Refused(int status, (string, string) error) => new(from.Id, 0, WriteResult.Unchanged, new(status, [error]));
     }

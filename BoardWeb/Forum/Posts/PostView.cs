@@ -98,6 +98,9 @@ public sealed record PostView(
 
     public bool IsDeleted => State.Deleted is not null;
 
+    /// <summary>It is the placeholder of a post that is now in another topic.</summary>
+    public bool IsMovedAway => State.Deleted is { IsMoveAway: true };
+
     public bool IsDeletedByAuthor => State.Deleted is { IsMoveAway: false, ById: var by } && (by == AuthorId || by == StoredAuthor);
 
     /// <summary>The reason on its placeholder; empty if there is none for the reader of its <see cref="Details"/>.</summary>

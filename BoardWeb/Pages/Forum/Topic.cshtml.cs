@@ -119,6 +119,10 @@ public sealed class TopicModel(
     /// <summary>The number of topics that are read for a moderator, because hidden ones are left out.</summary>
     private const int MaxRead = 20;
 
+    /// <summary>The query that leads to the place of a post in this topic, also if the post has left it.</summary>
+    public static string QueryOfPlace(TopicView topic, Guid post) =>
+        topic.State[DecisionProperty.PostsMoved] is null ? $"?at={post}" : $"?at={post}&old=1";
+
     /// <summary>Writes some of the <see cref="Cards"/>, with a mark before each that came a year or more after the one before it. Pages
     /// overlap by one post, so no gap lies between two of them.</summary>
     public void AddPosts(PageWriter page, Range which)
@@ -169,7 +173,7 @@ public sealed class TopicModel(
             return Content("", "text/css");
         }
         if (number is { } wanted && await pages.FindAsync(topic, wanted, cancel) is { } numbered)
-            return LocalRedirect($"{topic.Address}?at={numbered}#p-{numbered}");
+            return LocalRedirect($"{topic.Address}{QueryOfPlace(topic, numbered)}#p-{numbered}");
         if (Me is null && (reply ?? quote) is not null)
             return LocalRedirect($"/signin?returnUrl={Uri.EscapeDataString($"/t/{topic.Id}{Request.QueryString}#reply")}");
         var draft = await FindKeptAsync(FormPlace.OfReply(topic.Id), cancel);
@@ -187,6 +191,8 @@ public sealed class TopicModel(
             _ => (PageFrom.Start, (Guid?)null),
         };
         await LoadAsync(topic, from, key, cancel);
+        if (at is { } linked && !query.IsOld && await FindMovedAsync(linked, cancel) is { } moved)
+            return LocalRedirect(moved.Address);
         if (Guid.TryParse(topic.State.Text(DecisionProperty.SplitFrom), out var source))
             SplitFrom = await topics.FindAsync(source, User, cancel);
         if (Me is { } me && PageReading.EndOf(Shown, me, PlaceOfUnread, Request.Query) is { } last)
@@ -265,6 +271,13 @@ public sealed class TopicModel(
         };
         return HttpContext.RequestServices.GetRequiredService<MemberParts>().WithLayoutAsync(this, shape);
     }
+
+    /// <summary>The post at its new place, if the reader gets it there. A post that is still on the page needs no query.</summary>
+    private async ValueTask<PostView?> FindMovedAsync(Guid id, CancellationToken cancel) =>
+        !Shown.Posts.Posts.Any(post => post.Id == id && !post.IsMovedAway)
+        && await places.FindShownAsync(id, User, cancel) is { IsMovedAway: false } moved
+            ? moved
+            : null;
 
     private async Task<IActionResult> RepliedAsync(TopicView topic, Posted posted, CancellationToken cancel)
     {

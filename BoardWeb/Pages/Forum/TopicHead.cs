@@ -40,8 +40,9 @@ public static class TopicHead
     private static LinkedPosts LinksTo(TopicPage page, PageHead head, PathString path, DateTimeOffset now)
     {
         var posts = page.Posts.Posts;
-        // A link also shows the post before it.
-        return new(posts.Skip(page.Posts.HasEarlier ? 1 : 0).Select(post => post.Id).ToHashSet(), TextsOf, posts.Sum(post => post.Bytes));
+        // A link also shows the post before it. That of a moved post leads to its new place.
+        var linked = posts.Skip(page.Posts.HasEarlier ? 1 : 0).Where(post => !post.IsMovedAway);
+        return new(linked.Select(post => post.Id).ToHashSet(), TextsOf, posts.Sum(post => post.Bytes));
 
         string[] TextsOf(Guid post) =>
             [head.HtmlOf(PreviewOf(page, post, now), CanonicalOf(page, null)), GuestPage.ReturnTo($"{path}?at={post}")];

@@ -10,6 +10,9 @@ internal sealed record TopicQuery(int? Number, Guid? At, Guid? After, Guid? Befo
     /// <summary>A member has read this far, and cannot post that: they have no scripts, or may not write. The answer is empty.</summary>
     public Guid? Read { get; private init; }
 
+    /// <summary><see cref="At"/> names a place in this topic, also if its post was moved away.</summary>
+    public bool IsOld { get; private init; }
+
     public static TopicQuery Of(IQueryCollection query)
     {
         return new(
@@ -24,6 +27,7 @@ internal sealed record TopicQuery(int? Number, Guid? At, Guid? After, Guid? Befo
         )
         {
             Read = Value<Guid>("read"),
+            IsOld = Text("old") is not null,
         };
 
         string? Text(string name) =>

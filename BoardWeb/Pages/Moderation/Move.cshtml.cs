@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
@@ -10,10 +11,13 @@ namespace Connect.BoardWeb.Pages.Moderation;
 
 /// <summary>Moves posts of a topic to a new or an existing one, for moderators.</summary>
 [Needs(nameof(Right.MovePosts))]
-public sealed partial class MoveModel(TopicReader topics, ChannelReader channels, PostReader posts, PostMoving moving) : BoardPage
+public sealed partial class MoveModel(TopicReader topics, ChannelReader channels, PostReader posts, MovedPlaces places, PostMoving moving)
+    : BoardPage
 {
     /// <summary>The number of listed posts. Later ones are on a further page.</summary>
     public const int MaxListed = 200;
+
+    private const string Id = "[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}";
 
     public TopicView Topic { get; private set; } = null!;
 
@@ -40,9 +44,16 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
     [BindProperty]
     public Guid? Channel { get; set; }
 
-    /// <summary>The address of an existing topic; empty for a new one.</summary>
+    /// <summary>The address of an existing topic, or of a post in it; empty for a new one.</summary>
     [BindProperty]
     public string? To { get; set; }
+
+    /// <summary>The user agrees to a new topic that only moderators can read.</summary>
+    [BindProperty]
+    public bool AllowFewerReaders { get; set; }
+
+    /// <summary>The form asks for <see cref="AllowFewerReaders"/>, or has its answer.</summary>
+    public bool HasFewerReaders => ModelState.ContainsKey(nameof(AllowFewerReaders));
 
     [BindProperty]
     public string? Reason { get; set; }
@@ -73,13 +84,20 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
     {
         if (!await LoadAsync(id, null, null, cancel))
             return NotFound();
-        var isNew = string.IsNullOrWhiteSpace(To);
-        var to =
-            isNew ? (Guid?)null
-            : TopicId().Match(To!) is { Success: true } found ? Guid.Parse(found.ValueSpan)
-            : Guid.Empty;
-        var moved = await moving.MoveAsync(User, Topic, All ? null : Posts, new(to, Title, Channel, AllowMoreReaders), Reason, cancel);
+        Guid? to = string.IsNullOrWhiteSpace(To) ? null : await TopicAtAsync(To, cancel);
+        var target = new MoveTarget(to, Title, Channel, AllowMoreReaders) { AllowFewerReaders = AllowFewerReaders };
+        var moved = await moving.MoveAsync(User, Topic, All ? null : Posts, target, Reason, cancel);
         return moved.Refusal is { } refusal ? Refused(refusal) : Written($"/t/{moved.Topic}", moved.Write);
+    }
+
+    /// <summary>The topic to which an address leads the user; the empty id if there is none.</summary>
+    private async Task<Guid> TopicAtAsync(string address, CancellationToken cancel)
+    {
+        if (IdIn(PostId()) is { } id && await posts.FindAsync(await places.FindMovedAsync(id, cancel) ?? id, User, cancel) is { } post)
+            return post.Topic;
+        return IdIn(TopicId()) ?? Guid.Empty;
+
+        Guid? IdIn(Regex pattern) => pattern.Match(address) is { Success: true } found ? Guid.Parse(found.ValueSpan) : null;
     }
 
     private async Task<bool> LoadAsync(Guid id, Guid? after, Guid? at, CancellationToken cancel)
@@ -100,6 +118,9 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
         return true;
     }
 
-    [GeneratedRegex("[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}", RegexOptions.CultureInvariant)]
+    [GeneratedRegex("(?<=/p/|[?&]at=)" + Id, RegexOptions.CultureInvariant)]
+    private static partial Regex PostId();
+
+    [GeneratedRegex(Id, RegexOptions.CultureInvariant)]
     private static partial Regex TopicId();
 }

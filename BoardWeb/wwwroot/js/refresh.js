@@ -45,7 +45,7 @@ async function loadPosts(shown) {
   const last = document.getElementById('later') ? shown.at(-1) : undefined;
   /** @type {Map<string, Element>} */
   const posts = new Map();
-  let address = location.pathname + (first ? `?at=${first.getAttribute('data-id')}` : '');
+  let address = location.pathname + (first ? `?at=${first.getAttribute('data-id')}&old=1` : '');
   for (let pages = 0; pages < maxPages; pages++) {
     const page = await load(address);
     const found = [...page.querySelectorAll('#posts > article')];

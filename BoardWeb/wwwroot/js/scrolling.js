@@ -253,6 +253,7 @@ function addressOf(post) {
   if (isFirst && !/[?&](at|after|before|end|date)=|#p-/.test(location.href)) return location.href;
   const ofPost = isFirst ? location.pathname : `?at=${post.dataset.id}#${post.id}`;
   const address = new URL(own ? `?at=${own.dataset.id}#${heading.id}` : ofPost, location.href);
+  if (!isFirst && post.matches('.moved')) address.searchParams.set('old', '1'); // see TopicQuery.IsOld
   const draft = new URLSearchParams(location.search).get('draft');
   if (draft) address.searchParams.set('draft', draft);
   return address.href;

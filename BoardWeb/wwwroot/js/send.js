@@ -82,7 +82,7 @@ function skipUnread(posts, reply) {
   if (!reading || !readOn || !next || next === reply) return;
   if (reading.at(next) > reading.at(readOn)) {
     readOn.dataset.at = reading.at(next);
-    readOn.querySelector('a')?.setAttribute('href', `?at=${next.dataset.id}#${next.id}`);
+    readOn.querySelector('a')?.setAttribute('href', `?at=${next.dataset.id}${next.matches('.moved') ? '&old=1' : ''}#${next.id}`);
   }
   reading.goAhead();
 }
