@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Applications;
@@ -158,6 +159,23 @@ public sealed class RemovalTests(MariaDbStage ring, MySqlStage mysql)
         await mona.CallAsync($"DELETE accounts/{sam.Id}/removal?keepBan=true&allowMoreReaders=true");
         Assert.Equal(["After", "Before"], await sam.ListAsync($"channels/{slug}/topics", "title"));
         Assert.Equal("banned", (string?)(await mona.CallAsync($"GET accounts/{sam.Id}"))["standing"]);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_restore_keeps_the_ban_from_before_the_removal_unless_a_later_one_has_followed(bool isChanged)
+    {
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        var until = new DateTimeOffset(DateTime.UtcNow.Date.AddDays(30));
+        await mona.CallAsync($"PUT accounts/{sam.Id}/ban", new { until, reason = "Rude" });
+        await mona.CallAsync($"PUT accounts/{sam.Id}/removal", new { });
+        if (isChanged)
+            await mona.CallAsync($"PUT accounts/{sam.Id}/ban", new { until = until = until.AddDays(5), reason = "Rude" });
+        var form = await mona.Browser.GoAsync($"/u/{sam.Id}/removal");
+        Assert.StartsWith($"{until:yyyy-MM-dd}", form.QuerySelector("#restore time")!.GetAttribute("datetime"));
+        await mona.Browser.SendAsync("#restore", ("KeepBan", "true"), ("Reason", "For moderators"));
+        var account = (await ring.A.Service<AccountReader>().FindAsync(sam.Id, default))!;
+        Assert.Equal((until, "Rude", null), (account.BannedUntil, account.Ban!.Reason, account.State.Text(Removal.Property)));
     }
 
     [Fact]

@@ -24,6 +24,9 @@ public sealed record Change(Guid Subject, string Property, string Value, Guid? T
     /// <summary>It takes a channel away from members, so the authors of its topics are told.</summary>
     public bool Closes { get; init; }
 
+    /// <summary>The reason of an earlier decision that this change repeats; null for the reason of the action.</summary>
+    public string? Reason { get; init; }
+
     /// <inheritdoc cref="Write.After"/>
     public Guid After { get; init; }
 }
@@ -118,7 +121,7 @@ public sealed class DecisionWriter(
         return await writes.WriteAsync(
             new(next =>
                 [
-                    .. changes.SelectMany(c => Rows(next, c, author, reason ?? "", told[c], limits[c])),
+                    .. changes.SelectMany(c => Rows(next, c, author, c.Reason ?? reason ?? "", told[c], limits[c])),
                     .. with?.Invoke(next) ?? [],
                     .. ended.Select(report => ReportCopies.End(next(), report)),
                 ]

@@ -42,6 +42,9 @@ public sealed class RemovalModel(
     /// <summary>The topics of <see cref="Posts"/> that take replies of others with them.</summary>
     public IReadOnlyList<TopicView> WithReplies { get; private set; } = [];
 
+    /// <inheritdoc cref="RemovalRules.KeptUntilAsync"/>
+    public DateTimeOffset? KeptUntil { get; private set; }
+
     public bool IsBanned => Person.BannedUntil > time.GetUtcNow();
 
     public async Task<IActionResult> OnPostRemoveAsync(CancellationToken cancel)
@@ -71,6 +74,7 @@ public sealed class RemovalModel(
             return false;
         (Person, Posts) = (person, await posts.OfAsync(person.Id, Before, BoardSearch.PageSize, User, cancel));
         WithReplies = await posts.WithRepliesAsync(person.Id, Posts, User, cancel);
+        KeptUntil = await removals.KeptUntilAsync(person, cancel);
         return true;
     }
 }
