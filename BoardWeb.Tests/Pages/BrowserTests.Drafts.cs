@@ -36,6 +36,48 @@ public sealed partial class BrowserTests
         await Assertions.Expect(EditorIn(page)).ToHaveTextAsync("At home");
     }
 
+    [Theory]
+    [InlineData("Soup at noon", true)]
+    [InlineData("Soup at noon, with bread", false)]
+    [InlineData("Soup", true)]
+    public async Task An_open_form_is_emptied_if_all_its_text_was_posted_elsewhere(string posted, bool isSameBrowser)
+    {
+        var address = $"/t/{await ring.TopicAsync()}";
+        var page = await WriterAsync(address);
+        await using var browser = page.Context;
+        await page.Locator("a[data-reply]").ClickAsync();
+        await EditorIn(page).FillAsync("Soup at noon");
+        await Assertions.Expect(page.GetByText("Draft saved")).ToBeVisibleAsync();
+        if (isSameBrowser)
+        {
+            var other = await browser.NewPageAsync();
+            await VisitAsync(other, address);
+            await Assertions.Expect(EditorIn(other)).ToHaveTextAsync("Soup at noon");
+            await EditorIn(other).FillAsync(posted);
+            await SendByScriptAsync(other);
+        }
+        else
+        {
+            using var phone = new PlainBrowser(ring.A.Url);
+            phone.SetCookie("connect", (await browser.CookiesAsync()).Single(cookie => cookie.Name == "connect").Value);
+            await phone.GoAsync(address);
+            await phone.SendAsync("#reply", ("Body", posted));
+            await page.EvaluateAsync("dispatchEvent(new Event('focus'))");
+        }
+        await Assertions.Expect(page.GetByText("posted or discarded elsewhere")).ToBeVisibleAsync();
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync(posted == "Soup" ? "Soup at noon" : "");
+    }
+
+    [Fact]
+    public async Task The_result_of_a_form_is_shown_and_leaves_the_address()
+    {
+        var page = await OpenAsync(ring.A);
+        await using var browser = page.Context;
+        await page.GotoAsync("/c/general?sort=new&confirm=Restored&pending=1#main");
+        await Assertions.Expect(page).ToHaveURLAsync($"{ring.A.Url}/c/general?sort=new#main");
+        await Assertions.Expect(page.Locator("#confirmation")).ToBeVisibleAsync();
+    }
+
     [Theory, InlineData("message"), InlineData("topic"), InlineData("edit")]
     public async Task A_draft_keeps_every_field_of_its_form(string kind)
     {

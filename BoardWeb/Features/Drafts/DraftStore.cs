@@ -22,6 +22,11 @@ public sealed record SavedDraft(long Version, FormText? Newer, WriteResult Write
     public bool IsOneTooMany { get; init; }
 }
 
+/// <summary>A draft that was posted or discarded.</summary>
+/// <param name="Version">That of the emptied draft.</param>
+/// <param name="IsPosted">A new post has all the text of the open form.</param>
+public sealed record EndedDraft(long Version, bool IsPosted);
+
 /// <summary>
 /// Keeps the texts that people are writing on all nodes, until they are posted or discarded. Only their author can read them.
 /// </summary>
@@ -95,6 +100,13 @@ public sealed class DraftStore(
         bool IsOther(FormPlace other) =>
             other != place && other.Kind == place.Kind && (place.Subject.Length == 0 || other.Subject == place.Subject);
     }
+
+    /// <summary>What has become of the text in an open form. Null unless its draft was emptied after the seen version.</summary>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
+    public async Task<EndedDraft?> FindEndAsync(Guid account, FormText open, long seen, CancellationToken cancel) =>
+        await FindAsync(account, open.Place, cancel) is { IsEmpty: true } emptied && emptied.Version > seen
+            ? new(emptied.Version, await database.ReadAsync(c => SentTexts.Contain(c, account, emptied.SavedAt, open.Body), cancel))
+            : null;
 
     public string OwnHtml(HttpContext context) => owners.TokenOf(context);
 

@@ -22,7 +22,8 @@ internal sealed class DraftsFeature : Feature
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) =>
         write.MapPost("/draft", SaveDraftAsync).WithMetadata(new RateLimitAttribute("draft", burst: 20, everySeconds: 3));
 
-    /// <summary>Returns the new version, or a later draft that the author has not seen.</summary>
+    /// <summary>Returns the new version, or a later draft that the author has not seen. With the field <c>Asks</c>, it saves
+    /// nothing, and returns an <see cref="EndedDraft"/> or 204.</summary>
     private static async Task<IResult> SaveDraftAsync(HttpContext context, DraftStore drafts, CancellationToken cancel)
     {
         var form = await context.Request.ReadFormAsync(cancel);
@@ -31,7 +32,10 @@ internal sealed class DraftsFeature : Feature
         var draft = DraftForm.Read(place, form, context.RequestServices.GetServices<ITopicField>());
         if (DraftStore.IsTooLong(draft))
             return Results.StatusCode(StatusCodes.Status413PayloadTooLarge);
-        var saved = await drafts.SaveAsync(Identity.AccountOf(context.User)!.Value, draft, seen, cancel);
+        var me = Identity.AccountOf(context.User)!.Value;
+        if (form.ContainsKey("Asks"))
+            return await drafts.FindEndAsync(me, draft, seen, cancel) is { } ended ? Results.Ok(ended) : Results.NoContent();
+        var saved = await drafts.SaveAsync(me, draft, seen, cancel);
         if (saved.IsOneTooMany)
             return Results.Text(T["Draft.TooMany", DraftStore.MaxDrafts], statusCode: StatusCodes.Status409Conflict);
         var newer = saved.Newer;

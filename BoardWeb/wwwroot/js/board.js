@@ -277,6 +277,14 @@ function forgetDrafts() {
   if (posted) document.cookie = 'connect-posted=; path=/; max-age=0';
 }
 
+// These parameters make a page report the result of a form. They must not be shared, bookmarked or loaded again.
+function forgetResult() {
+  const address = new URL(location.href);
+  const results = ['confirm', 'pending', 'done', 'saved'].filter(name => address.searchParams.has(name));
+  for (const name of results) address.searchParams.delete(name);
+  if (results.length) history.replaceState(history.state, '', address);
+}
+
 // Prevents double clicks. The server would ignore the second request anyway.
 function preventDoubleSubmit(form) {
   form.addEventListener('submit', event => {
@@ -301,6 +309,7 @@ function forgetPage({ persisted, type }) {
 
 for (const event of ['pagehide', 'pageshow']) addEventListener(event, forgetPage);
 forgetDrafts();
+forgetResult();
 try { if (isMember && sessionStorage.dock) import('/js/carry.js').catch(() => {}); } catch { /* storage is not allowed */ }
 localTimes(document);
 document.addEventListener('pointerover', loadCards);

@@ -191,6 +191,25 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
     sent = false;
   }
 
+  let isAsking = false;
+
+  /** Another tab or device can have posted the draft. The form is emptied only if the post has all its text. */
+  async function askWhetherPosted() {
+    const now = written();
+    const isIdle = () => form.isConnected && !saving && !sent && !others.length && same(written(), now) && same(now, saved);
+    if (isAsking || !isBegun(now) || !isIdle()) return;
+    isAsking = true;
+    try {
+      const reply = await send(form, 'draft', Object.entries({ Asks: '1', Place: place, Body: now.body, Seen: `${seen}` }), {});
+      const ended = reply.status === 200 && await reply.json();
+      if (ended && isIdle()) {
+        if (ended.isPosted && !place.startsWith('edit-')) posted(ended.version);
+        tell(`${words.at(-3)}`);
+      }
+    } catch { /* the next return to this tab asks again */ }
+    isAsking = false;
+  }
+
   function refused() {
     sent = false;
     changed();
@@ -233,6 +252,9 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
   });
   // Only a change that waits is saved. After "Back", the browser fills the form with the text that was already posted.
   document.addEventListener('visibilitychange', () => { if (document.hidden && timer) save(true); });
+  document.addEventListener('visibilitychange', () => document.hidden || askWhetherPosted());
+  addEventListener('focus', askWhetherPosted);
+  addEventListener('storage', event => event.key === key && !event.newValue && askWhetherPosted());
   // The form can come from another page, with the date of its draft in UTC.
   void board.then(loaded => loaded.localTimes(form));
   if (form.matches('.reply')) addDiscarding(form, text, discardWord, discard);
