@@ -161,6 +161,67 @@ public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_dash_leaves_out_what_a_filter_finds()
+    {
+        using var bob = await TestAccount.NewAsync(stage, stage.A, "moderator");
+        var (tagged, withdrawn) = ((await bob.TopicAsync(_channel, "Winch")).Topic, await TopicAsync("Winch", "It jams"));
+        await bob.CallAsync($"PUT topics/{tagged}/tags", new { tags = new[] { _channel } });
+        await _mona.CallAsync($"DELETE posts/{await SolveAsync(withdrawn)}");
+        for (var i = 0; i < 4; i++)
+            await SolveAsync(await TopicAsync("Winch", $"It is stuck in gear {i}"));
+        foreach (var how in new[] { "match=some", "order=newest" })
+        {
+            Assert.Equal([tagged, withdrawn], TopicsIn(await AskAsync("winch -is:solved", $"{how}&limit=2")).Order());
+            Assert.Equal([withdrawn], TopicsIn(await AskAsync($"winch -is:solved -tag:{_channel}", how)));
+            Assert.Equal([tagged], TopicsIn(await AskAsync("winch -from:me", how)));
+            Assert.Equal(6, (await AskAsync("winch -in:general -before:2020", how)).Count);
+            Assert.Empty(await AskAsync($"winch -in:{_channel}", how));
+            Assert.Empty(await AskAsync("winch -after:2020", how));
+        }
+        Assert.Equal(2, (await PageAsync("-is:solved")).QuerySelectorAll(".hits li").Length);
+        Assert.Contains("cannot be excluded", await _mona.RefusedAsync(422, "GET search?q=winch+-in:title"));
+        Assert.Contains("no channel", await _mona.RefusedAsync(422, "GET search?q=winch+-in:nowhere"));
+
+        async Task<Guid> SolveAsync(Guid topic)
+        {
+            var post = await _mona.ReplyAsync(topic, "Oil it");
+            await _mona.CallAsync($"PUT topics/{topic}/answer", new { post });
+            return post;
+        }
+    }
+
+    [Fact]
+    public async Task Unknown_filters_are_named_and_other_colons_are_not()
+    {
+        const string Typed = "is:open -status:closed from: ann Error: it is: std::map https://a.example 10:30 \"has:link\"";
+        var answer = await _mona.CallAsync($"GET search?q={Uri.EscapeDataString(Typed)}");
+        Assert.Equal(["is:open", "status:closed", "from:"], answer["unknownFilters"]!.AsArray().Select(word => $"{word}"));
+        Assert.Contains("“is:unsolved”", (await PageAsync("winch is:unsolved")).QuerySelector("#unknown-filters")!.TextContent);
+    }
+
+    [Fact]
+    public async Task A_search_without_results_offers_members_their_messages()
+    {
+        using var ann = await Reader.NewAsync(stage);
+        var word = $"w{Guid.NewGuid():N}";
+        await ann.CallAsync(
+            "POST conversations",
+            new
+            {
+                to = new[] { _mona.Name },
+                title = "Hello",
+                body = word,
+            }
+        );
+        await stage.A.IndexAsync();
+        Assert.False(await ann.SeesAsync($"/search?q={word}", ".hits li"));
+        var found = await ann.Browser.FollowAsync("#in-messages");
+        Assert.Single(found.QuerySelectorAll(".hits li, #in-messages"));
+        using var guest = stage.A.Client();
+        Assert.DoesNotContain("in-messages", await guest.GetStringAsync($"/search?q={word}"));
+    }
+
+    [Fact]
     public async Task An_event_is_found_by_its_current_place()
     {
         var startsAt = $"{DateTime.UtcNow.AddDays(9):yyyy-MM-dd}T09:00:00Z";

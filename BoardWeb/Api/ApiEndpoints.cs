@@ -188,6 +188,7 @@ public static class ApiEndpoints
                 Partial = isBest ? found.IsPartial : null,
                 Corrections = isQuestion ? found.Corrections : null,
                 LeftOut = found.LeftOutWith(others.Count > 0 || kind is { Length: > 0 } ? query : null) is [_, ..] surplus ? surplus : null,
+                UnknownFilters = query.UnknownFilters.Count > 0 ? query.UnknownFilters : null,
             }
         );
     }

@@ -24,4 +24,8 @@ public sealed record ListingOfSearchItem(IReadOnlyList<SearchItem> Items, string
     /// <summary>If the search has too many words: those that were not used.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? LeftOut { get; init; }
+
+    /// <summary>If words look like filters that do not exist: those words. They were searched for as text.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? UnknownFilters { get; init; }
 }

@@ -84,6 +84,9 @@ public sealed class SearchModel(
             )
             : null;
 
+    /// <summary>The same search in the user's conversations; null if a post has all words, or if the search names its place.</summary>
+    public string? MessagesAddress { get; private set; }
+
     /// <summary>The channels, people and pages, which come first.</summary>
     public IReadOnlyList<FoundName> Names { get; private set; } = [];
 
@@ -156,7 +159,8 @@ public sealed class SearchModel(
         var hasPosts = string.IsNullOrEmpty(kind);
         (Query, Result) = (query, SearchResult.Empty);
         // Filters like is:solved choose topics, so each is listed once. With an author, the posts are what was asked for.
-        var asksForTopics = HasOrders || order == RankedSearch.Best || query.Filters is { Others.Count: > 0, Authors.Count: 0 };
+        var choosesTopics = query.Filters is { Authors.Count: 0 } and ({ Others.Count: > 0 } or { Excluded.Others.Count: > 0 });
+        var asksForTopics = HasOrders || order == RankedSearch.Best || choosesTopics;
         IsRanked = asksForTopics && Topic is null && hasPosts && order != RankedSearch.Newest && before is null;
         if (hasPosts)
             await FindPostsAsync(query, scope, before, RankCursor.Of(after), cancel);
@@ -165,6 +169,9 @@ public sealed class SearchModel(
         if (HasOrders && after is null && before is null)
             Names = await names.FindAsync(query, User, cancel);
         Fault = Result.Fault;
+        var isAnywhere = scope is { Topic: null, Topics: null, Conversations: null, Channels.Count: 0 };
+        if (Me is not null && isAnywhere && hasPosts && after is null && before is null && Result.Hits.All(hit => hit.Missing != 0))
+            MessagesAddress = AddressWith(("q", $"in:{BoardSearch.Messages} {Q}"));
         IsIncomplete = Fault is null && ((hasPosts && !search.IsComplete) || Others.Any(others => !others.Complete));
         return Fault is null ? Page() : FormWithErrors(StatusCodes.Status503ServiceUnavailable);
     }

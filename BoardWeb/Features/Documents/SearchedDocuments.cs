@@ -45,7 +45,7 @@ public abstract class SearchedDocuments(string channelKind, ChannelReader channe
         await feed.CurrentAsync(cancel);
         var readable = await channels.OfKindAsync(channelKind, user, cancel);
         var searched = readable
-            .Where(channel => scope.Channels.Count == 0 || scope.Channels.Contains(channel.Id))
+            .Where(channel => scope.HasChannel(channel.Id))
             .Select(channel =>
                 (Channel: channel, Words: _collections.GetOrAdd(CollectionOf(channel), name => new(database, name, TextsOf)))
             )

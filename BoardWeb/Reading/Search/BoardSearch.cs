@@ -31,7 +31,7 @@ public sealed class BoardSearch(
     private const int MaxConversations = 200;
 
     /// <summary>In filters, the name of the channel that stands for private conversations. Other searches do not cover them.</summary>
-    private const string Messages = "messages";
+    public const string Messages = "messages";
 
     /// <summary>In filters, the name of the user who searches.</summary>
     private const string Me = "me";
@@ -47,8 +47,32 @@ public sealed class BoardSearch(
         SearchQuery.Parse(text, filters, topicFilters.Select(filter => filter.Name));
 
     /// <summary>Finds the channels and people of filters.</summary>
-    /// <returns>The scope, or an error if one of them does not exist.</returns>
+    /// <returns>The scope, or an error if one of them does not exist or cannot be excluded.</returns>
     public async Task<(SearchScope? Scope, string? Fault)> ScopeAsync(
+        SearchFilters filters,
+        Guid? topic,
+        ClaimsPrincipal user,
+        CancellationToken cancel
+    )
+    {
+        var (scope, fault) = await IncludedAsync(filters, topic, user, cancel);
+        if (scope is null || filters.Excluded is not { } excluded)
+            return (scope, fault);
+        (var named, fault) = await IncludedAsync(excluded with { Others = [] }, null, user, cancel);
+        if (named is null)
+            return (null, fault);
+        if (named.InTitles)
+            return (null, T["SearchNotInTitles"]);
+        var others = new List<(ISearchFilter, HashSet<Guid>)>();
+        foreach (var (name, value) in excluded.Others)
+            others.Add((FilterOf(name), [.. await FilterOf(name).TopicsAsync(value, user, cancel)]));
+        // Conversations are searched only if they are asked for, so they need no exclusion.
+        return (scope with { Excluded = new(named.Channels, named.Authors, others) }, null);
+    }
+
+    private ISearchFilter FilterOf(string name) => topicFilters.First(each => each.Name == name);
+
+    private async Task<(SearchScope? Scope, string? Fault)> IncludedAsync(
         SearchFilters filters,
         Guid? topic,
         ClaimsPrincipal user,
@@ -89,7 +113,7 @@ public sealed class BoardSearch(
         var (topics, used) = ((HashSet<Guid>?)null, new List<ISearchFilter>());
         foreach (var (name, value) in filters.Others)
         {
-            var filter = topicFilters.First(each => each.Name == name);
+            var filter = FilterOf(name);
             var matching = await filter.TopicsAsync(value, user, cancel);
             topics = [.. topics?.Intersect(matching) ?? matching];
             used.Add(filter);

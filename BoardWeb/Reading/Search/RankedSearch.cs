@@ -25,6 +25,9 @@ public sealed class RankedSearch(
     /// <summary>As in lists of topics, further replies are not counted.</summary>
     public const int MaxReplies = TopicActivity.MaxCounted - 1;
 
+    /// <summary>The maximum number of topics that filters confirm at once.</summary>
+    private const int MaxAhead = 1000;
+
     /// <summary>After this time, results are shown without their numbers of replies.</summary>
     private static readonly TimeSpan RepliesDeadline = TimeSpan.FromSeconds(5);
 
@@ -51,10 +54,11 @@ public sealed class RankedSearch(
             var lag = await indexer.LagAsync(soon);
             var allTopics = after?.AllTopics ?? gated.Conversations?.Count ?? directory.Known.CountSeenBy(gated.Gate!.Viewer);
             var (gone, checksEach) = (new HashSet<long>(), LacksRemovals(lag));
+            var ahead = limit;
             // One turn, unless a filter does not confirm a topic, or a match was deleted during the search.
             while (true)
             {
-                var (topics, next, isPartial) = await index.ReadAsync(Rank, soon);
+                var (topics, next, isPartial) = await index.ReadAsync(reader => Rank(reader, limit), soon);
                 var answers = mended.MatchesSome ? await AnswersAsync(topics.ConvertAll(topic => topic.Id), soon) : [];
                 List<IndexEntry> matches = [.. topics.Select(topic => topic.Best), .. topics.Select(t => t.Further).OfType<IndexEntry>()];
                 var read = await search.HitsAsync(gated, [.. matches.Select(match => match.Id).Union(answers.Values)], soon);
@@ -65,20 +69,26 @@ public sealed class RankedSearch(
                         NextRank = next,
                         IsPartial = isPartial,
                     };
-                gone.UnionWith(missing.Where(match => gated.Topics?.Contains(match.Topic) != false).Select(match => match.Row));
+                gone.UnionWith(missing.Where(match => gated.HasTopic(match.Topic)).Select(match => match.Row));
                 checksEach |= missing.Exists(match => !gated.Gate!.ShowsRow(match.Id, match.Author));
+                if (gated.Excluded.Topics.Count == 0)
+                    continue;
+                // A filter can exclude most topics. Page by page, they would need many turns.
+                ahead = Math.Min(4 * ahead, MaxAhead);
+                var further = await index.ReadAsync(reader => Rank(reader, ahead), soon);
+                await gated.ConfirmAsync(further.Topics.Select(topic => topic.Id), soon);
             }
 
-            RankedPage Rank(IndexReader reader)
+            RankedPage Rank(IndexReader reader, int count)
             {
                 gone.UnionWith(mended.Wanted.Count + mended.Unwanted.Count == 0 ? lag.WithdrawnIn(reader) : lag.OutdatedIn(reader));
                 if (mended.Wanted.Count == 0)
-                    return RecentTopics.Of(new MatchFinder(reader, mended, gated).Before(null, soon), gone, dates, after, limit);
+                    return RecentTopics.Of(new MatchFinder(reader, mended, gated).Before(null, soon), gone, dates, after, count);
                 var ranking = new TopicRanking(reader, mended, gated, gone, checksEach);
-                var best = ranking.Best(after, allTopics, limit + 1);
-                if (best.Count <= limit)
+                var best = ranking.Best(after, allTopics, count + 1);
+                if (best.Count <= count)
                     return new(best, null, false);
-                var (newest, last) = (after?.Newest ?? ranking.Newest(), best[limit - 1]);
+                var (newest, last) = (after?.Newest ?? ranking.Newest(), best[count - 1]);
                 return new(best, new(newest, last.Score, last.Id, allTopics) { Matching = ranking.Matching }, false);
             }
         }

@@ -27,6 +27,9 @@ public sealed record SearchFilters(
     /// <summary>The typed <see cref="ISearchFilter"/>s. All of them must match.</summary>
     public IReadOnlyList<(string Name, string Value)> Others { get; init; } = [];
 
+    /// <summary>The channels, authors and <see cref="Others"/> with a dash before them. None of them may match. Null for none.</summary>
+    public SearchFilters? Excluded { get; init; }
+
     /// <summary>The words must be in the title.</summary>
     public bool InTitles { get; init; }
 
@@ -34,7 +37,7 @@ public sealed record SearchFilters(
     public bool IsEmpty => !HasNames && From is null && Until is null;
 
     /// <summary>There is a limit to channels, authors or topics.</summary>
-    public bool HasNames => Channels.Count + Authors.Count + Others.Count > 0;
+    public bool HasNames => Channels.Count + Authors.Count + Others.Count > 0 || Excluded is not null;
 
     /// <summary>The filters of form fields or parameters. Empty values are ignored.</summary>
     /// <param name="since">The first day, month or year.</param>
@@ -64,8 +67,7 @@ public sealed record SearchFilters(
 
     /// <summary>The name of the filter that starts here, before a colon; null if there is none.</summary>
     internal static string? NameAt(string text, int start, IEnumerable<string> others) =>
-        new[] { Channel, Author, After, Before }
-            .Concat(others)
+        NamesWith(others)
             .FirstOrDefault(name =>
                 string.Compare(text, start, name + ":", 0, name.Length + 1, StringComparison.OrdinalIgnoreCase) == 0
                 && start + name.Length + 1 < text.Length
@@ -73,6 +75,23 @@ public sealed record SearchFilters(
                 // Sentences and error messages have "is:" too.
                 && (name != Solved.Name || IsSolved(text[(start + name.Length + 1)..].Split()[0]))
             );
+
+    /// <summary>True if a word that is no filter was probably meant as one: <c>status:open</c>, or <c>from:</c> before a space. Addresses,
+    /// times and names in code were not.</summary>
+    internal static bool LooksLikeOne(string word, IEnumerable<string> others) =>
+        word.Split(':') is [{ Length: > 1 } name, var value]
+        && name.All(char.IsAsciiLetter)
+        && (
+            value.Length > 0
+                ? char.IsLetterOrDigit(value[0]) || value[0] is '@' or '#'
+                : name != Solved.Name && NamesWith(others).Contains(name)
+        );
+
+    /// <summary>Adds a typed filter with a dash before it.</summary>
+    internal (SearchFilters Filters, string? Fault) Without(string name, string value) =>
+        name is After or Before
+            ? With(name == After ? Before : After, value)
+            : (this with { Excluded = (Excluded ?? None).With(name, value).Filters }, null);
 
     /// <summary>Adds a typed filter: <c>after:2026</c> includes this year, and <c>before:2026</c> does not.</summary>
     internal (SearchFilters Filters, string? Fault) With(string name, string value)
@@ -101,8 +120,11 @@ public sealed record SearchFilters(
         )
         {
             Others = [.. Others, .. others.Others],
+            Excluded = others.Excluded ?? Excluded,
             InTitles = InTitles,
         };
+
+    private static IEnumerable<string> NamesWith(IEnumerable<string> others) => [Channel, Author, After, Before, .. others];
 
     /// <summary>A year, month or day in UTC: <c>2026</c>, <c>2026-05</c> or <c>2026-05-01</c>.</summary>
     private static (DateTimeOffset Start, DateTimeOffset End)? PeriodOf(string? text)

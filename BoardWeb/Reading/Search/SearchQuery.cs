@@ -58,6 +58,9 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
     /// <summary>The words and phrases that were too many, as they were typed.</summary>
     public IReadOnlyList<string> LeftOut { get; init; } = [];
 
+    /// <summary>The words that look like filters, and are none.</summary>
+    public IReadOnlyList<string> UnknownFilters { get; private init; } = [];
+
     /// <summary>All typed terms, also those beyond <see cref="MaxTerms"/>.</summary>
     internal IReadOnlyList<(SearchTerm Term, bool IsUnwanted)> Typed { get; private init; } = [];
 
@@ -78,7 +81,7 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
         {
             if (part.Filter is { } name)
             {
-                (typed, var fault) = typed.With(name, part.Text);
+                (typed, var fault) = part.IsUnwanted ? typed.Without(name, part.Text) : typed.With(name, part.Text);
                 if (fault is not null)
                     return (null, fault);
             }
@@ -92,6 +95,7 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
         var used = terms.Take(MaxTerms).ToLookup(each => each.IsUnwanted, each => each.Term);
         var (wanted, unwanted) = (used[false].ToList(), used[true].ToList());
         var withoutDashes = string.Concat(text.Where((_, at) => !dashes.Contains(at)));
+        var unknown = terms.Where(each => !each.Term.IsExact && SearchFilters.LooksLikeOne(each.Term.Text, others ?? []));
         filters = filters.ReplacedBy(typed);
         // Posts cannot be found only by what they do not contain.
         return wanted.Count == 0 && (filters.IsEmpty || unwanted.Count > 0 && !filters.HasNames)
@@ -101,6 +105,7 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
                 {
                     Text = text,
                     Typed = terms,
+                    UnknownFilters = [.. unknown.Select(each => each.Term.Text).Distinct()],
                     LeftOut = [.. terms.Skip(MaxTerms).Select(each => each.Term.Text)],
                     TextWithoutDashes = withoutDashes,
                 },
@@ -138,7 +143,7 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
             var (start, isUnwanted) = (i, text.AsSpan(i) is ['-', not '-', ..]);
             if (isUnwanted)
                 i++;
-            var filter = isUnwanted ? null : SearchFilters.NameAt(text, i, others);
+            var filter = SearchFilters.NameAt(text, i, others);
             if (filter is not null)
                 i += filter.Length + 1;
             var isQuoted = i < text.Length && text[i] == '"';

@@ -27,6 +27,8 @@ public sealed record SearchScope(
     /// <summary>Those that have named the <see cref="Topics"/>.</summary>
     internal IReadOnlyList<ISearchFilter> Filters { get; init; } = [];
 
+    internal SearchExclusions Excluded { get; init; } = SearchExclusions.None;
+
     /// <summary>Moderators also find posts that were removed with all posts of their author.</summary>
     public bool WithRemoved { get; init; }
 
@@ -45,15 +47,28 @@ public sealed record SearchScope(
     /// <summary>True if this author, and the time of this id, are in the scope.</summary>
     public bool Has(Guid id, Guid author) =>
         (Authors.Count == 0 || Authors.Contains(author))
+        && !Excluded.Authors.Contains(author)
         && (From is null || Uuid7.TimeOf(id) >= From)
         && (Until is null || Uuid7.TimeOf(id) < Until)
         && Gate?.ShowsRow(id, author) != false;
+
+    public bool HasChannel(Guid id) => (Channels.Count == 0 || Channels.Contains(id)) && !Excluded.Channels.Contains(id);
+
+    /// <summary>False if a filter for topics leaves this one out, as far as <see cref="ConfirmAsync"/> has found.</summary>
+    internal bool HasTopic(Guid id) => Topics?.Contains(id) != false && !Excluded.Topics.Contains(id);
+
+    /// <summary>If false, <see cref="HasTopic"/> is true for all topics.</summary>
+    internal bool ChoosesTopics => Topics is not null || Excluded.Topics.Count > 0;
+
+    /// <summary>The scope without its filters for topics.</summary>
+    internal SearchScope WithAllTopics() => this with { Topics = null, Excluded = new(Excluded.Channels, Excluded.Authors, []) };
 
     /// <summary>Call it for topics before they are shown. Those that a filter does not confirm leave the scope.</summary>
     internal async Task ConfirmAsync(IEnumerable<Guid> topics, CancellationToken cancel)
     {
         foreach (var filter in Filters)
             Topics?.ExceptWith(await filter.UnconfirmedAsync([.. topics.Distinct()], cancel));
+        await Excluded.ConfirmAsync(topics, cancel);
     }
 
     /// <summary>The lowest id in its times, and the first id that is too high.</summary>
@@ -67,18 +82,18 @@ public sealed record SearchScope(
 
     /// <summary>Null unless the topic is shown and in the scope. The index can still have its earlier channel.</summary>
     internal TopicEntry? TopicOf(Guid id) =>
-        Topics?.Contains(id) != false
+        HasTopic(id)
         && Gate?.TopicOf(id) is { } topic
         && (Conversations?.Contains(id) ?? (topic.People is null || Topic == id))
-        && (Channels.Count == 0 || Channels.Contains(topic.Channel))
+        && HasChannel(topic.Channel)
             ? topic
             : null;
 
     /// <summary>The answers of <see cref="TopicOf"/> for most topics, without regard to <see cref="Topics"/>. Its gate must show
     /// only what is published.</summary>
-    internal TopicSight Sight() =>
-        Gate!.Directory.Known.SightOf(Gate.Viewer, channel => Conversations is null && (Channels.Count == 0 || Channels.Contains(channel)));
+    internal TopicSight Sight() => Gate!.Directory.Known.SightOf(Gate.Viewer, channel => Conversations is null && HasChannel(channel));
 
     internal bool Admits(IndexEntry post) =>
-        Gate is null || (TopicOf(post.Topic) is { } topic && topic.Repeats?.Post != post.Id && Gate.ShowsRow(post.Id, post.Author));
+        !Excluded.Authors.Contains(post.Author)
+        && (Gate is null || (TopicOf(post.Topic) is { } topic && topic.Repeats?.Post != post.Id && Gate.ShowsRow(post.Id, post.Author)));
 }

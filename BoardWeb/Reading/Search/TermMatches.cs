@@ -25,6 +25,8 @@ internal sealed class TermMatches(IndexReader index, IReadOnlyList<List<TermVari
         var (firstTick, lastTick) = (IndexRow.TickOf(range.First), IndexRow.TickOf(range.Last));
         var showsNotes = scope.Gate is { ShowsPostsForModerators: true };
         var authors = scope.Authors.Count > 0 ? $" AND {IndexExpression.Is("author", scope.Authors)}" : "";
+        if (scope.Excluded.Authors.Count > 0)
+            authors += $" NOT {IndexExpression.Is("author", scope.Excluded.Authors)}";
         var (lists, cursors) = (new List<Variants>(), new List<NumberCursor>());
         foreach (var list in _lists)
         {

@@ -23,7 +23,7 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
     private const double Scale = 1e6;
 
     /// <summary>A filter only names candidates among the topics, so the weights must not depend on it.</summary>
-    private readonly SearchScope _unfiltered = scope with { Topics = null };
+    private readonly SearchScope _unfiltered = scope.WithAllTopics();
 
     private readonly TopicSight _sight = scope.Sight();
     private readonly BlockList<Match> _matches = new();
@@ -143,7 +143,7 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
         return matching;
     }
 
-    private bool IsFound(Topic topic) => scope.Topics?.Contains(IdOf(topic)) != false && HasTerms(topic);
+    private bool IsFound(Topic topic) => (!scope.ChoosesTopics || scope.HasTopic(IdOf(topic))) && HasTerms(topic);
 
     private bool HasTerms(Topic topic) =>
         query.MatchesSome

@@ -50,7 +50,7 @@ public sealed class TopicSuggestions(
         foreach (var some in TopicTitles.WithAllTerms(await FindAsync(query, scope, user, cancel), query, scope).Chunk(MaxForSearch))
         {
             await scope.ConfirmAsync(some.Select(topic => topic.Id), cancel);
-            shown.AddRange(some.Where(topic => scope.Topics?.Contains(topic.Id) != false));
+            shown.AddRange(some.Where(topic => scope.HasTopic(topic.Id)));
             if (shown.Count >= MaxForSearch)
                 break;
         }
