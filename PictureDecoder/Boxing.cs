@@ -11,6 +11,9 @@ internal static class Boxing
     private const double MinOpacity = 8,
         MaxBrightness = 200;
 
+    /// <summary>In pixels. The outline is about three wide, so that a fringe of another color does not decide.</summary>
+    private const double OutlineSigma = 2;
+
     /// <summary>The part of an icon's side that the logo takes, and the circle that phones keep (w3.org/TR/appmanifest).</summary>
     private const double IconShare = 0.86,
         SafeCircle = 0.8;
@@ -58,12 +61,16 @@ internal static class Boxing
 
     private static int Scaled(int side, double scale) => Math.Max(1, (int)Math.Round(side * scale));
 
-    /// <summary>A light area with dark letters has its own ground. Light letters beside a dark sign have none.</summary>
+    /// <summary>What cannot be seen on white is a light outline. Letters have a long one, so they count more than a sign beside them. A
+    /// light area with dark letters has its own ground.</summary>
     /// <param name="filled">The part of the image that the rectangle around the drawing takes.</param>
     private static bool IsLight(Image image, Image seen, double filled)
     {
-        var all = seen.Avg() / byte.MaxValue;
-        var dark = (seen & (image.Colourspace(Interpretation.Bw)[0] < MaxBrightness)).Avg() / byte.MaxValue;
-        return all < 1 && dark < all * (all < 0.6 * filled ? 0.5 : 0.02);
+        var isDark = image.Colourspace(Interpretation.Bw)[0] < MaxBrightness;
+        var isClear = image[3] <= image[3].Max() / 2;
+        var outline = (isClear.Gaussblur(OutlineSigma) > 0) & isClear.Equal(0);
+        var (all, edge, darkEdge) = (seen.Avg(), outline.Avg(), (outline & isDark).Avg());
+        var isLightArea = all >= 0.6 * filled * byte.MaxValue && darkEdge < 0.02 * edge;
+        return isLightArea ? (seen & isDark).Avg() < 0.02 * all : darkEdge < 0.5 * edge;
     }
 }

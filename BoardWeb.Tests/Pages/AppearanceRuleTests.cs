@@ -49,6 +49,8 @@ public sealed class AppearanceRuleTests
         <text x="110" y="60" font-size="40">Sailing Club</text></svg>
         """;
 
+    private const string Sign = "<circle cx='50' cy='50' r='50' fill='#c33'/>";
+
     [Theory]
     [InlineData("#aabbcc", "#abc", "ABC", " AaBbCc ", "rgb(170, 187, 204)")]
     [InlineData("#000080", "navy", "Navy", "000080", "#000080;")]
@@ -125,6 +127,21 @@ public sealed class AppearanceRuleTests
         using var image = Image.NewFromBuffer(icon.Whole.Bytes);
         Assert.InRange(image.Getpoint(10, 96)[0], 0, 50);
         Assert.InRange(image.Getpoint(96, 96)[0], 250, 255);
+    }
+
+    [Theory, Trait("Run", "slow")]
+    [InlineData(true, Sign + "<text x='110' y='60' font-size='40' fill='white'>Sailing Club</text>")]
+    [InlineData(true, Sign + "<style>text{fill:#fff;font-size:40px}</style><text><tspan x='110' y='60'>Sailing Club</tspan></text>")]
+    [InlineData(true, "<g style='fill:#eee;text-anchor:end'><text x='100%' y='60' font-size='40'>Sailing Club</text></g>")]
+    [InlineData(true, Sign + "<path d='M110 50H390' stroke='#fff' stroke-width='30' stroke-dasharray='5 12'/>")]
+    [InlineData(false, "<circle cx='50' cy='50' r='50' fill='#fff'/><text x='110' y='60' font-size='40'>Sailing Club</text>")]
+    [InlineData(false, "<rect width='400' height='100' rx='30' fill='#fff'/><text x='60' y='60' font-size='40'>Sailing Club</text>")]
+    [InlineData(false, "<rect width='400' height='100' rx='30'/><text x='60' y='60' font-size='40' fill='#fff'>Sailing Club</text>")]
+    public async Task White_lettering_makes_a_logo_light_unless_it_has_its_own_ground(bool isLight, string content)
+    {
+        var svg = Clean($"<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 400 100'>{content}</svg>");
+        var result = await Pictures.FitAsync(svg.Sketch ?? svg.Shapes, FileKind.Svg, new(1024, 512, PictureFit.Whole));
+        Assert.Equal(isLight, result.Picture?.IsLight);
     }
 
     private static CleanSvg Clean(string svg) => CleanSvg.Of(Encoding.UTF8.GetBytes(svg))!;

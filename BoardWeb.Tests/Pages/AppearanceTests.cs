@@ -125,6 +125,8 @@ public sealed class AppearanceTests : IAsyncLifetime
         Assert.Equal((180, 180), (forPhones.Width, forPhones.Height));
 
         await _admin.GoAsync("/admin/appearance");
+        var white = Encoding.UTF8.GetBytes(OnlyText.Replace("<text", "<text fill='#fff'", StringComparison.Ordinal));
+        Assert.NotNull((await _admin.SendFilesAsync("#logo", [("white.svg", white)])).QuerySelector(".brand .needs-dark"));
         var wide = Encoding.UTF8.GetBytes(OnlyText.Replace("240 200", "400 100", StringComparison.Ordinal));
         Assert.NotNull((await _admin.SendFilesAsync("#logo", [("wide.svg", wide)])).QuerySelector("#wide-text"));
         Assert.Null((await SeenAsync(_guest, "/signin")).QuerySelector("link[rel=icon][sizes=any]"));

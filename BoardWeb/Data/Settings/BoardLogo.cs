@@ -8,7 +8,7 @@ namespace Connect.BoardWeb.Data.Settings;
 /// <param name="Address">As <c>/f/ID/NAME</c>.</param>
 /// <param name="Width">In the header, in CSS pixels.</param>
 /// <param name="Height">In the header, in CSS pixels.</param>
-/// <param name="IsLight">It cannot be seen on white.</param>
+/// <param name="IsLight">It cannot be seen on white, or was uploaded for a dark ground.</param>
 /// <param name="Svg">The file that pages show instead, because it has text, which only browsers have fonts for.</param>
 public sealed record BoardLogo(Guid File, string Address, int Width, int Height, bool IsLight, Guid? Svg)
 {
@@ -53,8 +53,7 @@ public sealed record BoardLogo(Guid File, string Address, int Width, int Height,
         var (width, height) = file.Size ?? (1, 1); // earlier releases stored squares
         var scale = Math.Min(MaxWidth / width, MaxHeight / height);
         var svg = state.Text(properties.Svg)?.Split(' ') is [var own, var of] && of == $"{file.Id:N}" ? FileAddress.Of(own)?.Id : null;
-        // The decoder does not see the color of text.
-        var isLight = file.Name.StartsWith(LightName, StringComparison.Ordinal) || (dark && svg is not null);
+        var isLight = dark || file.Name.StartsWith(LightName, StringComparison.Ordinal);
         return new(file.Id, address, Scaled(width), Scaled(height), isLight, svg);
 
         int Scaled(int side) => Math.Max(1, (int)Math.Round(side * scale));

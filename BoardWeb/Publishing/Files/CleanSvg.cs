@@ -7,7 +7,8 @@ namespace Connect.BoardWeb.Publishing.Files;
 /// <summary>An SVG file without scripts, references to other files, and the notes of its editor, which can name folders.</summary>
 /// <param name="Shapes">The drawing without its text. The decoder cannot open fonts.</param>
 /// <param name="WithText">The whole drawing; null if it has no text.</param>
-public sealed record CleanSvg(byte[] Shapes, byte[]? WithText)
+/// <param name="Sketch">The drawing with a <see cref="TextSketch"/>; null if it has no text.</param>
+public sealed record CleanSvg(byte[] Shapes, byte[]? WithText, byte[]? Sketch)
 {
     /// <summary>libxml2 reads no deeper elements either.</summary>
     private const int MaxDepth = 256;
@@ -42,8 +43,9 @@ public sealed record CleanSvg(byte[] Shapes, byte[]? WithText)
         root.DescendantsAndSelf().Attributes().Where(a => !IsWanted(a)).Remove();
         var texts = root.Descendants(Svg + "text").ToList();
         var whole = texts.Exists(text => !string.IsNullOrWhiteSpace(text.Value)) ? BytesOf(root) : null;
+        var sketch = whole is null ? null : BytesOf(TextSketch.Of(root));
         texts.Remove();
-        return root.Name.Namespace == Svg ? new(BytesOf(root), whole) : null;
+        return root.Name.Namespace == Svg ? new(BytesOf(root), whole, sketch) : null;
     }
 
     private static XElement? Read(byte[] bytes)

@@ -48,7 +48,7 @@ public sealed class LogoStorage(FileStorage files, PictureConverter pictures)
         try
         {
             return CleanSvg.Of(bytes) is { } svg
-                ? await StorePictureAsync(user, svg.Shapes, FileKind.Svg, svg.WithText, room, cancel)
+                ? await StorePictureAsync(user, svg.Shapes, FileKind.Svg, svg, room, cancel)
                 : Refused(T["Look.NoLogo"]);
         }
         catch (XmlException e)
@@ -64,19 +64,20 @@ public sealed class LogoStorage(FileStorage files, PictureConverter pictures)
         ClaimsPrincipal user,
         byte[] bytes,
         FileKind kind,
-        byte[]? withText,
+        CleanSvg? drawing,
         PictureBox room,
         CancellationToken cancel
     )
     {
-        var isBanner = room == BannerBox;
+        var (isBanner, withText) = (room == BannerBox, drawing?.WithText);
         if (isBanner && withText is not null)
             return Refused(T["Look.IconWithText"]);
         var box = kind == FileKind.Svg && withText is null ? room with { Fit = PictureFit.Drawing } : room;
         var (picture, fault) = await pictures.FitAsync(bytes, kind, box, cancel);
         if (picture is null)
             return Refused(fault);
-        var name = picture.IsLight ? BoardLogo.LightName : BoardLogo.Name;
+        var judged = drawing?.Sketch is { } sketch ? (await pictures.FitAsync(sketch, kind, box, cancel)).Picture : null;
+        var name = (judged ?? picture).IsLight ? BoardLogo.LightName : BoardLogo.Name;
         var stored = await files.StoreAsync(isBanner ? BannerName : name, picture.Whole.Bytes, Purpose, user, cancel);
         if (stored.File is not { } logo)
             return Refused(stored.Fault);
