@@ -47,7 +47,7 @@ public sealed class MailSettings : IMailAccount
     /// <summary>The hour at which digests are sent, in UTC. 6.</summary>
     public int DigestHour { get; set; } = 6;
 
-    /// <summary>The delay before a refused mail is sent again, in seconds. Each further delay is four times as long. 60.</summary>
+    /// <summary>The delay before a refused mail is sent again, in seconds. Further delays grow. 60.</summary>
     public int RetrySeconds { get; set; } = 60;
 
     public bool IsSetUp => Host.Length > 0;

@@ -154,6 +154,36 @@ public sealed class MailRelayTests
         }
     }
 
+    [Theory]
+    [InlineData("MAIL", MailOutcome.NotSent)]
+    [InlineData("DATA", MailOutcome.NotSent)]
+    [InlineData(".", MailOutcome.InDoubt)]
+    public async Task A_server_that_hangs_up_before_the_content_has_not_accepted_the_email(string command, MailOutcome outcome)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var relay = new MailRelay(new(), new FakeTimeProvider());
+        var sending = SendAsync(relay, On(((IPEndPoint)listener.LocalEndpoint).Port));
+        using (var client = await listener.AcceptTcpClientAsync())
+        {
+            var stream = client.GetStream();
+            using var reader = new StreamReader(stream);
+            await stream.WriteAsync("220 ready\r\n"u8.ToArray());
+            while ((await reader.ReadLineAsync())?.Split(' ')[0] is { } word && word != command)
+                if (word is "EHLO" or "MAIL" or "RCPT" or "DATA")
+                    await stream.WriteAsync(Encoding.UTF8.GetBytes(word == "DATA" ? "354 go on\r\n" : "250 done\r\n"));
+        }
+        Assert.Equal(outcome, (await sending).Outcome);
+    }
+
+    [Fact]
+    public void A_requested_email_is_tried_again_soon_and_for_an_hour()
+    {
+        var pauses = Enumerable.Range(1, Outbox.MaxAttempts - 1).Select(n => Outbox.PauseAfter(n, 60).TotalSeconds).ToList();
+        Assert.Equal([5, 10, 20, 40, 60, 60], pauses[..6]);
+        Assert.InRange(pauses.Sum(), 3600, 3700);
+    }
+
     /// <summary>One connection of a server that offers only XOAUTH2, which <see cref="SmtpSink"/> lacks.</summary>
     private static async Task ServeAsync(TcpListener listener, string token)
     {

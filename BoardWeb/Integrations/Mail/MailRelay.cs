@@ -1,5 +1,6 @@
 using Connect.Node.Mail;
 using Connect.Node.Settings;
+using MailKit;
 using MailKit.Net.Smtp;
 using MimeKit;
 
@@ -32,7 +33,7 @@ public sealed class MailRelay(NodeSettings settings, TimeProvider time) : IDispo
             return new(MailOutcome.NotSent, MailResult.Later, "the server has not answered earlier emails yet");
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(SmtpConnection.Deadline);
-        var hasBegun = false;
+        var (hasBegun, transfer) = (false, new Transfer());
         Session? session = null;
         try
         {
@@ -40,7 +41,7 @@ public sealed class MailRelay(NodeSettings settings, TimeProvider time) : IDispo
             if (session.Mails == 0)
                 await session.Client.OpenAsync(mail, MailDomain.Of(settings), limit.Token);
             hasBegun = true;
-            await session.Client.SendAsync(message, limit.Token);
+            await session.Client.SendAsync(message, limit.Token, transfer);
             if (session.Mails + 1 < MaxMails)
                 _ = KeepAsync(session with { Mails = session.Mails + 1 });
             else
@@ -50,7 +51,9 @@ public sealed class MailRelay(NodeSettings settings, TimeProvider time) : IDispo
         }
         catch (Exception e) when (SmtpConnection.IsExpected(e) && !cancel.IsCancellationRequested)
         {
-            return RelayAnswer.Of(e, hasBegun, mail.From);
+            // A server that answers 421 also hangs up, which can hide its answer. Without the content, it has not accepted the email.
+            var hungUpEarly = e is IOException or SmtpProtocolException && !transfer.HasContent;
+            return RelayAnswer.Of(e, hasBegun && !hungUpEarly, mail.From);
         }
         finally
         {
@@ -157,6 +160,16 @@ public sealed class MailRelay(NodeSettings settings, TimeProvider time) : IDispo
     {
         using (session.Client)
             await TryAsync(cancel => session.Client.DisconnectAsync(true, cancel), CancellationToken.None);
+    }
+
+    private sealed class Transfer : ITransferProgress
+    {
+        /// <summary>Some of the content was handed to the connection.</summary>
+        public bool HasContent { get; private set; }
+
+        public void Report(long bytesTransferred, long totalSize) => HasContent = true;
+
+        public void Report(long bytesTransferred) => HasContent = true;
     }
 
     /// <param name="Mails">The number of emails that it has sent.</param>

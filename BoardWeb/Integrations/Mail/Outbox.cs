@@ -8,7 +8,7 @@ namespace Connect.BoardWeb.Integrations.Mail;
 
 /// <summary>
 /// Sends the emails that users requested, one after the other: confirmations and password reset codes. The queue is only in memory; after a
-/// restart users can request them again. A failed email is retried a few times, and no other one waits for it.
+/// restart users can request them again. A failed email is retried for about an hour, and no other one waits for it.
 /// </summary>
 public sealed class Outbox(MailSender sender, SenderSelection selection, NodeSettings settings, TimeProvider time, ILogger<Outbox> log)
     : BackgroundService
@@ -16,11 +16,15 @@ public sealed class Outbox(MailSender sender, SenderSelection selection, NodeSet
     /// <summary>The maximum number of waiting emails. Further requests are refused.</summary>
     public const int MaxWaiting = 100;
 
-    /// <summary>The maximum number of attempts for an email, with default pauses of 1 and 4 minutes.</summary>
-    public const int MaxAttempts = 3;
+    /// <summary>The maximum number of attempts for an email, which take about an hour.</summary>
+    public const int MaxAttempts = 64;
 
     /// <summary>The maximum number of emails that wait for another attempt. Further ones are given up.</summary>
     private const int MaxRetrying = 1000;
+
+    /// <summary>The first and the longest pause in seconds. Somebody is waiting for the email.</summary>
+    private const int FirstPause = 5,
+        MaxPause = 60;
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
 
@@ -32,6 +36,11 @@ public sealed class Outbox(MailSender sender, SenderSelection selection, NodeSet
 
     /// <summary>True if the queue is not full.</summary>
     public bool HasRoom => _waiting.Reader.Count < MaxWaiting;
+
+    /// <summary>The pause after so many attempts. It doubles each time.</summary>
+    /// <param name="retrySeconds">The setting, which can only shorten it.</param>
+    public static TimeSpan PauseAfter(int attempts, int retrySeconds) =>
+        TimeSpan.FromSeconds(Math.Min(FirstPause * Math.Pow(2, attempts - 1), Math.Min(MaxPause, retrySeconds)));
 
     /// <summary>Queues an email; false if the queue is full.</summary>
     /// <param name="make">Creates the email when it is sent. It returns null if there is nothing to send.</param>
@@ -64,8 +73,9 @@ public sealed class Outbox(MailSender sender, SenderSelection selection, NodeSet
             if (await make(cancel) is not { } mail)
                 return;
             _retrying.RemoveAll(retry => retry.IsCompleted);
-            if (await MustRepeatAsync(mail, cancel) && _retrying.Count < MaxRetrying)
-                _retrying.Add(RetryAsync(mail, cancel));
+            var outcome = await AttemptAsync(mail, cancel);
+            if (MayHaveFailed(outcome) && _retrying.Count < MaxRetrying)
+                _retrying.Add(RetryAsync(mail, outcome, cancel));
             else
                 mail.Message.Dispose();
         }
@@ -79,17 +89,21 @@ public sealed class Outbox(MailSender sender, SenderSelection selection, NodeSet
         }
     }
 
-    private async Task RetryAsync(LinkMail mail, CancellationToken cancel)
+    /// <summary>An email that may have arrived is sent only once more.</summary>
+    private async Task RetryAsync(LinkMail mail, MailOutcome outcome, CancellationToken cancel)
     {
-        using (mail.Message)
-            for (var attempt = 2; attempt <= MaxAttempts; attempt++)
-            {
-                await Task.Delay(TimeSpan.FromSeconds(settings.Mail.RetrySeconds) * Math.Pow(4, attempt - 2), time, cancel);
-                if (!await MustRepeatAsync(mail, cancel))
-                    return;
-            }
+        using var message = mail.Message;
+        for (var (attempts, doubts) = (1, 0); attempts < MaxAttempts && MayHaveFailed(outcome); attempts++)
+        {
+            if (outcome == MailOutcome.InDoubt && ++doubts > 1)
+                return;
+            await Task.Delay(PauseAfter(attempts, settings.Mail.RetrySeconds), time, cancel);
+            outcome = await AttemptAsync(mail, cancel);
+        }
     }
 
-    private async Task<bool> MustRepeatAsync(LinkMail mail, CancellationToken cancel) =>
-        await sender.SendAsync(mail.Message, MailKind.Link, mail.Account, cancel) is MailOutcome.NotSent or MailOutcome.Deferred;
+    private Task<MailOutcome> AttemptAsync(LinkMail mail, CancellationToken cancel) =>
+        sender.SendAsync(mail.Message, MailKind.Link, mail.Account, cancel);
+
+    private static bool MayHaveFailed(MailOutcome outcome) => outcome is not (MailOutcome.Sent or MailOutcome.Refused);
 }
