@@ -54,6 +54,15 @@ public sealed class SplitTests(MariaDbStage ring)
             await mona.Browser.SendAsync("#move", ("Title", ""));
             Assert.Equal($"/t/{to}", mona.Browser.Path);
         }
+
+        var slug = await Reader.ChannelAsync(ring, "members");
+        var other = $"{(await mona.ItemsAsync("channels")).Single(channel => $"{channel["slug"]}" == slug)["id"]}";
+        await mona.Browser.GoAsync($"/t/{from}/move?at={await mona.PostAsync(from, "To a position")}");
+        var elsewhere = await mona.Browser.SendAsync("#move", ("Channel", other), ("To", $"/t/{earlier}?at={moved}&old=1"));
+        Assert.Contains("stays in its channel", elsewhere.QuerySelector("#channel + .fault")!.TextContent);
+        await mona.Browser.GoAsync($"/t/{from}/move?at={await mona.PostAsync(from, "To a position again")}");
+        await mona.Browser.SendAsync("#move", ("To", $"/t/{earlier}?at={moved}&old=1"));
+        Assert.Equal($"/t/{earlier}", mona.Browser.Path);
     }
 
     [Fact]

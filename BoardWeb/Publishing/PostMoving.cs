@@ -91,10 +91,7 @@ public sealed class PostMoving(
                         : null
                 ),
                 ("title", await TitleFaultAsync()),
-                (
-                    "channel",
-                    to.Topic is null && (channel is null or { IsDeleted: true } || IsConversation(from)) ? T["NoSuchChannel"] : null
-                ),
+                ("channel", ChannelFault()),
                 ("reason", PostRules.Reason(reason)),
                 ("posts", chosen?.Count > MaxPosts ? T["MoveTooMany", MaxPosts] : null)
             ) is
@@ -161,6 +158,15 @@ public sealed class PostMoving(
         if (late.Count > 0)
             result = await writer.WriteAsync(move, late, counts, cancel);
         return new(move.Target, moved.Count + late.Count, result) { Audience = after.Audience };
+
+        string? ChannelFault()
+        {
+            if (to.Topic is null)
+                return channel is null or { IsDeleted: true } || IsConversation(from) ? T["NoSuchChannel"] : null;
+            // The form always sends a channel, which at first is that of the posts.
+            var isOther = target is not null && to.Channel is { } given && given != from.Channel && given != target.Channel;
+            return isOther ? T["MoveChannelOrTopic"] : null;
+        }
 
         async Task<string?> TitleFaultAsync()
         {

@@ -22,18 +22,19 @@ internal sealed class DraftsFeature : Feature
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) =>
         write.MapPost("/draft", SaveDraftAsync).WithMetadata(new RateLimitAttribute("draft", burst: 20, everySeconds: 3));
 
-    /// <summary>Returns the new version, or a later draft that the author has not seen. With the field <c>Asks</c>, it saves
-    /// nothing, and returns an <see cref="EndedDraft"/> or 204.</summary>
+    /// <summary>Returns the new version, or a later draft that the author has not seen. With <c>EndedAfter</c> instead of
+    /// <c>Seen</c>, it saves nothing, and returns an <see cref="EndedDraft"/> or 204.</summary>
     private static async Task<IResult> SaveDraftAsync(HttpContext context, DraftStore drafts, CancellationToken cancel)
     {
         var form = await context.Request.ReadFormAsync(cancel);
-        if (FormPlace.Parse(form["Place"]) is not { } place || !long.TryParse(form["Seen"], out var seen))
+        var onlyAsks = form.TryGetValue("EndedAfter", out var version);
+        if (FormPlace.Parse(form["Place"]) is not { } place || !long.TryParse(onlyAsks ? version : form["Seen"], out var seen))
             return Results.StatusCode(StatusCodes.Status400BadRequest);
         var draft = DraftForm.Read(place, form, context.RequestServices.GetServices<ITopicField>());
         if (DraftStore.IsTooLong(draft))
             return Results.StatusCode(StatusCodes.Status413PayloadTooLarge);
         var me = Identity.AccountOf(context.User)!.Value;
-        if (form.ContainsKey("Asks"))
+        if (onlyAsks)
             return await drafts.FindEndAsync(me, draft, seen, cancel) is { } ended ? Results.Ok(ended) : Results.NoContent();
         var saved = await drafts.SaveAsync(me, draft, seen, cancel);
         if (saved.IsOneTooMany)

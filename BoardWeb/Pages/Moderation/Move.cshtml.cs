@@ -118,7 +118,8 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
         return true;
     }
 
-    [GeneratedRegex("(?<=/p/|[?&]at=)" + Id, RegexOptions.CultureInvariant)]
+    /// <summary>With <c>old</c>, an address names a position in its topic, and does not follow the post.</summary>
+    [GeneratedRegex("(?<=/p/|[?&]at=)" + Id + "(?!.*&old=)", RegexOptions.CultureInvariant)]
     private static partial Regex PostId();
 
     [GeneratedRegex(Id, RegexOptions.CultureInvariant)]

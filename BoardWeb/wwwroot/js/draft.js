@@ -200,7 +200,7 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
     if (isAsking || !isBegun(now) || !isIdle()) return;
     isAsking = true;
     try {
-      const reply = await send(form, 'draft', Object.entries({ Asks: '1', Place: place, Body: now.body, Seen: `${seen}` }), {});
+      const reply = await send(form, 'draft', Object.entries({ Place: place, Body: now.body, EndedAfter: `${seen}` }), {});
       const ended = reply.status === 200 && await reply.json();
       if (ended && isIdle()) {
         if (ended.isPosted && !place.startsWith('edit-')) posted(ended.version);
