@@ -17,7 +17,7 @@ public static class PostPermissions
         if (post.IsErased)
             return T["PostErasedForever"];
         if (post.IsDeleted)
-            return post.State.Deleted is { IsMoveAway: true } ? T["PostIsElsewhere"] : T["RestorePostFirst"];
+            return post.IsMovedAway ? T["PostIsElsewhere"] : T["RestorePostFirst"];
         if (post.IsHeld && !post.IsForModerators)
             return T["HeldPostFixed"];
         return user.May(Right.EditPost, post) ? null : T["OnlyAuthorAndModerators"];
@@ -31,7 +31,7 @@ public static class PostPermissions
     public static string? WhyNotRespond(PostView post) =>
         post switch
         {
-            { State.Deleted.IsMoveAway: true } => T["PostIsElsewhere"],
+            { IsMovedAway: true } => T["PostIsElsewhere"],
             { IsDeleted: true } => T["PostDeleted"],
             { IsForModerators: true } => T["PostForModeratorsOnlyText"],
             { IsHeld: true } => T["PostHeld"],
@@ -57,7 +57,7 @@ public static class PostPermissions
         post switch
         {
             { IsErased: true } => T["PostErasedForever"],
-            { State.Deleted.IsMoveAway: true } => T["PostIsElsewhere"],
+            { IsMovedAway: true } => T["PostIsElsewhere"],
             _ when MayWithdraw(post, user) => T["PostDeletedByStaff"],
             _ => T["OnlyAuthorAndModerators"],
         };
