@@ -22,6 +22,9 @@ namespace Connect.BoardWeb.Publishing;
 /// moderators of a channel, true only lets posts leave a hidden topic.</param>
 public sealed record MoveTarget(Guid? Topic, string? Title = null, Guid? Channel = null, bool AllowMoreReaders = false)
 {
+    /// <summary>If false, a new topic is refused that only moderators could read, unless that holds for the posts or the channel.</summary>
+    public bool AllowFewerReaders { get; init; } = true;
+
     /// <summary>A rewind takes the posts back, and held ones are as they were in that topic. So its moderators learn nothing new.</summary>
     internal bool IsReturn { get; init; }
 
@@ -33,7 +36,11 @@ public sealed record MoveTarget(Guid? Topic, string? Title = null, Guid? Channel
 /// <param name="Topic">The topic that has the posts now.</param>
 /// <param name="Posts">The number of moved posts.</param>
 /// <param name="Refusal">Why nothing was moved; null if it was allowed.</param>
-public sealed record PostsMoved(Guid Topic, int Posts, WriteResult Write, Refusal? Refusal = null);
+public sealed record PostsMoved(Guid Topic, int Posts, WriteResult Write, Refusal? Refusal = null)
+{
+    /// <summary>Who can read the posts now.</summary>
+    public Audience Audience { get; init; }
+}
 
 /// <summary>Moves posts to another topic, for moderators. Rows never change, so a moved post is a new row with the same author, time and
 /// text, and the old one is deleted with a link to it (docs/adr/0035).</summary>
@@ -55,8 +62,8 @@ public sealed class PostMoving(
 
     /// <summary>Moves posts, which keep their reviews. Deleted and removed ones stay where they are.</summary>
     /// <param name="chosen">Posts of <paramref name="from"/>; null for all. Then readers of that topic are sent to the other one.</param>
-    /// <exception cref="DatabaseUnavailableException">The server did not answer in time. Some posts may have been moved; the others can be
-    /// moved with a further call.</exception>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time. Some posts may have been moved; the same call
+    /// then does what is left.</exception>
     public async Task<PostsMoved> MoveAsync(
         ClaimsPrincipal user,
         TopicView from,
@@ -83,17 +90,21 @@ public sealed class PostMoving(
                         ? T["MoveNoTopic"]
                         : null
                 ),
-                ("title", to.Topic is null ? await TitleFaultAsync() : null),
-                (
-                    "channel",
-                    to.Topic is null && (channel is null or { IsDeleted: true } || IsConversation(from)) ? T["NoSuchChannel"] : null
-                ),
+                ("title", await TitleFaultAsync()),
+                ("channel", ChannelFault()),
                 ("reason", PostRules.Reason(reason)),
                 ("posts", chosen?.Count > MaxPosts ? T["MoveTooMany", MaxPosts] : null)
             ) is
             { } invalid
         )
             return new(from.Id, 0, WriteResult.Unchanged, invalid);
+        var moved = await FindAsync(from, chosen, CanMove, user, cancel);
+        // Before the search for moved posts, which would read all of a long topic.
+        if (moved.Count > MaxPosts)
+            return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
+        var earlier = await FindMovedAsync(from, chosen, user, cancel);
+        target ??= await BegunSplitAsync(from, to, earlier.Select(pair => pair.Copy.Topic), user, cancel);
+        earlier = earlier.FindAll(pair => pair.Copy.Topic == target?.Id);
         var home = await channels.FindAsync(from.Channel, user, cancel);
         var source = from is { IsHidden: true, IsMerged: false } or { IsHeld: true } ? null : home;
         var kept = to.AllowMoreReaders ? Audience.Everybody : AudienceToKeep(from, source, channel);
@@ -107,16 +118,14 @@ public sealed class PostMoving(
         if (refusal is not null && !(refusal.IsQuestion && to.AllowMoreReaders))
             return new(from.Id, 0, WriteResult.Unchanged, refusal);
         var after = (channel?.Readers ?? default).Narrowed(target?.Audience ?? kept);
-        var moved = await FindAsync(from, chosen, user, cancel);
-        if (moved.Count == 0)
+        if (moved.Count + earlier.Count == 0)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNothing"]));
-        if (moved.Count > MaxPosts)
-            return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
         var counts = await writer.CountAsync(moved, cancel);
         if (counts.Values.Any(rows => rows > MoveWriter.MaxRows))
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooManyAnswers", MoveWriter.MaxRows]));
         var hasPrivateQueue =
-            await ChannelModerators.NamedAsync(channels, place, cancel) is { Count: > 0 }
+            moved.Count > 0
+            && await ChannelModerators.NamedAsync(channels, place, cancel) is { Count: > 0 }
             && await PrivateQueue.IsAmongAsync(database, viewer, moved, viewer.May(Right.AddReaders) && after.Exceeds(before), cancel);
         if (hasPrivateQueue && !to.IsReturn)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["ChannelModerators.HeldStay"]));
@@ -128,6 +137,9 @@ public sealed class PostMoving(
         var present = target is null ? null : await database.ReadAsync(c => FirstPost.Of(c, target.Id), cancel);
         if (new[] { present, opening?.Id }.Min() is not { } first)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNeedsPublic"]));
+        var closes = kept == Audience.Moderators && before.Audience != kept && channel?.Readers.Audience != kept;
+        if (target is null && closes && !to.AllowFewerReaders)
+            return Refused(StatusCodes.Status422UnprocessableEntity, ("allowFewerReaders", T["MoveHasFewerReaders"]));
         // The move shows a merged topic again, but no other hidden one.
         if (target is { IsHidden: true, IsMerged: false, IsMergedByEarlierRelease: false })
             after = new(Audience.Moderators);
@@ -141,19 +153,36 @@ public sealed class PostMoving(
         };
         using var consent = ActorScope.AllowMoreReaders(to.AllowMoreReaders);
         var result = await writer.WriteAsync(move, [.. moved.OrderBy(post => post != opening)], counts, cancel);
-        await readers.CopyAsync(from, target, move.Target, [.. moved.Where(p => !p.IsHeld).Select(p => (p, move.PlaceOf(p)))], cancel);
-        if (chosen is not null)
-            return new(move.Target, moved.Count, result);
+        var placed = moved
+            .Where(p => !p.IsHeld)
+            .Select(p => (Post: p, Place: move.PlaceOf(p)))
+            .Concat(earlier.Where(pair => !pair.Copy.IsHeld).Select(pair => (pair.Post, Place: pair.Copy.Id)));
+        await readers.CopyAsync(from, to.Topic is null ? null : target, move.Target, [.. placed.OrderBy(pair => pair.Post.Id)], cancel);
+        if (chosen is not null || (moved.Count == 0 && from.IsMerged))
+            return new(move.Target, moved.Count, result) { Audience = after.Audience };
         // At the end, so that readers can reach the posts at any time.
         result = await writes.WriteAsync(new(move.OfMerge));
         // Replies that were posted in the meantime.
-        var late = await FindAsync(from, null, user, cancel);
+        var late = await FindAsync(from, null, CanMove, user, cancel);
         if (late.Count > 0)
             result = await writer.WriteAsync(move, late, counts, cancel);
-        return new(move.Target, moved.Count + late.Count, result);
+        return new(move.Target, moved.Count + late.Count, result) { Audience = after.Audience };
 
-        async Task<string?> TitleFaultAsync() =>
-            PostRules.Title(to.Title) ?? await review.NameFaultAsync(user, to.Title, ReviewPolicy.OnBoard(Audience.Members), cancel);
+        string? ChannelFault()
+        {
+            if (to.Topic is null)
+                return channel is null or { IsDeleted: true } || IsConversation(from) ? T["NoSuchChannel"] : null;
+            // The form always sends a channel, which at first is that of the posts.
+            var isOther = target is not null && to.Channel is { } given && given != from.Channel && given != target.Channel;
+            return isOther ? T["MoveChannelOrTopic"] : null;
+        }
+
+        async Task<string?> TitleFaultAsync()
+        {
+            if (to.Topic is not null)
+                return string.IsNullOrWhiteSpace(to.Title) ? null : T["MoveTitleOrTopic"];
+            return PostRules.Title(to.Title) ?? await review.NameFaultAsync(user, to.Title, ReviewPolicy.OnBoard(Audience.Members), cancel);
+        }
 
         PostsMoved Refused(int status, (string, string) error) => new(from.Id, 0, WriteResult.Unchanged, new(status, [error]));
     }
@@ -180,10 +209,51 @@ public sealed class PostMoving(
             ? await topics.FindAsync(last, user, cancel)
             : target;
 
-    /// <summary>The chosen posts that can be moved, in the order of the topic; at most one more than <see cref="MaxPosts"/>.</summary>
+    /// <summary>The chosen posts that have left the topic already, as by an earlier call that has failed.</summary>
+    private async Task<List<(PostView Post, PostView Copy)>> FindMovedAsync(
+        TopicView from,
+        IReadOnlyCollection<Guid>? chosen,
+        ClaimsPrincipal user,
+        CancellationToken cancel
+    )
+    {
+        var found = new List<(PostView, PostView)>();
+        var gone = await FindAsync(from, chosen, post => post.IsMovedAway, user, cancel);
+        foreach (var some in gone.Chunk(PostReader.MaxMissed))
+        {
+            var ids = Array.ConvertAll(some, post => post.State.Deleted!.Other!.Value);
+            var copies = await posts.FindAsync(ids, user, cancel);
+            foreach (var (post, id) in some.Zip(ids))
+                if (copies.TryGetValue(id, out var copy) && !copy.IsDeleted)
+                    found.Add((post, copy));
+        }
+        return found;
+    }
+
+    /// <summary>The new topic that an earlier call with the same title and channel has created; null if there is none.</summary>
+    private async Task<TopicView?> BegunSplitAsync(
+        TopicView from,
+        MoveTarget to,
+        IEnumerable<Guid> candidates,
+        ClaimsPrincipal user,
+        CancellationToken cancel
+    )
+    {
+        foreach (var id in candidates.Distinct())
+            if (
+                await topics.FindAsync(id, user, cancel) is { IsHidden: false, IsHeld: false } topic
+                && (topic.Title, topic.Channel) == (to.Title, to.Channel)
+                && topic.State.Text(DecisionProperty.SplitFrom) == DecisionProperty.IdText(from.Id)
+            )
+                return topic;
+        return null;
+    }
+
+    /// <summary>The chosen posts that fit, in the order of the topic; at most one more than <see cref="MaxPosts"/>.</summary>
     private async Task<List<PostView>> FindAsync(
         TopicView topic,
         IReadOnlyCollection<Guid>? chosen,
+        Func<PostView, bool> fits,
         ClaimsPrincipal user,
         CancellationToken cancel
     )
@@ -195,13 +265,13 @@ public sealed class PostMoving(
         if (chosen is not null)
         {
             foreach (var some in chosen.Distinct().Chunk(PostReader.MaxMissed))
-                found.AddRange((await posts.FindAsync(some, user, cancel)).Values.Where(p => p.Topic == topic.Id && CanMove(p)));
+                found.AddRange((await posts.FindAsync(some, user, cancel)).Values.Where(p => p.Topic == topic.Id && fits(p)));
             return [.. found.OrderBy(p => p.Id)];
         }
         for (Guid? last = null; found.Count <= MaxPosts; )
         {
             var page = await posts.AfterAsync(topic.Id, last, PostReader.MaxMissed, user, cancel);
-            found.AddRange(page.Where(CanMove));
+            found.AddRange(page.Where(fits));
             if (page.Count < PostReader.MaxMissed)
                 break;
             last = page[^1].Id;

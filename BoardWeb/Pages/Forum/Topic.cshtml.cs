@@ -119,6 +119,10 @@ public sealed class TopicModel(
     /// <summary>The number of topics that are read for a moderator, because hidden ones are left out.</summary>
     private const int MaxRead = 20;
 
+    /// <summary>The query that leads to the place of a post in this topic, also if the post has left it.</summary>
+    public static string QueryOfPlace(TopicView topic, Guid post) =>
+        topic.State[DecisionProperty.PostsMoved] is null ? $"?at={post}" : $"?at={post}&old=1";
+
     /// <summary>Writes some of the <see cref="Cards"/>, with a mark before each that came a year or more after the one before it. Pages
     /// overlap by one post, so no gap lies between two of them.</summary>
     public void AddPosts(PageWriter page, Range which)
@@ -169,7 +173,7 @@ public sealed class TopicModel(
             return Content("", "text/css");
         }
         if (number is { } wanted && await pages.FindAsync(topic, wanted, cancel) is { } numbered)
-            return LocalRedirect($"{topic.Address}?at={numbered}#p-{numbered}");
+            return LocalRedirect($"{topic.Address}{QueryOfPlace(topic, numbered)}#p-{numbered}");
         if (Me is null && (reply ?? quote) is not null)
             return LocalRedirect($"/signin?returnUrl={Uri.EscapeDataString($"/t/{topic.Id}{Request.QueryString}#reply")}");
         var draft = await FindKeptAsync(FormPlace.OfReply(topic.Id), cancel);
@@ -187,6 +191,8 @@ public sealed class TopicModel(
             _ => (PageFrom.Start, (Guid?)null),
         };
         await LoadAsync(topic, from, key, cancel);
+        if (at is { } linked && !query.IsOld && await FindMovedAsync(linked, cancel) is { } moved)
+            return LocalRedirect(moved.Address);
         if (Guid.TryParse(topic.State.Text(DecisionProperty.SplitFrom), out var source))
             SplitFrom = await topics.FindAsync(source, User, cancel);
         if (Me is { } me && PageReading.EndOf(Shown, me, PlaceOfUnread, Request.Query) is { } last)
@@ -215,7 +221,7 @@ public sealed class TopicModel(
             return NotFound();
         (InReplyTo, HasMoreReaders) = (place.InReplyTo, place.HasMoreReaders);
         if (files is { Count: > 0 } && await pages.FindWhyClosedAsync(topic, User, cancel) is { } closed)
-            return Refused(closed); // before the files are stored
+            return await RefusedAsync(topic, Refusal.Closed(closed), cancel); // before the files are stored
         await PrepareBodyAsync(files, preview, cancel);
         InReplyTo = (await pages.FindAnsweredAsync(topic, InReplyTo, User, cancel))?.Id;
         if (Preview is not null || !ModelState.IsValid || HasMoreReaders)
@@ -228,25 +234,29 @@ public sealed class TopicModel(
         var result = IsTrue("IsAnother")
             ? await posting.ReplyAsync(User, topic.Id, Body, InReplyTo, key, cancel, marksRead: false)
             : await posting.ReplyFromFormAsync(User, topic.Id, Body, InReplyTo, key, cancel);
-        if (result.Refusal is not { } refusal)
-            return await RepliedAsync(topic, result.Posted, cancel);
-        await LoadAsync(topic, PageFrom.End, null, cancel);
-        return Refused(refusal);
+        return result.Refusal is { } refusal
+            ? await RefusedAsync(topic, refusal, cancel)
+            : await RepliedAsync(topic, result.Posted, cancel);
     }
 
     public async Task<IActionResult> OnPostAttentionAsync(string? level, [FromServices] NotificationLevels levels, CancellationToken cancel)
     {
         if (await topics.FindAsync(RouteId, User, cancel) is not { } topic)
             return NotFound();
-        var outcome = await levels.ChooseAsync(Me!.Value, topic.Id, level, cancel);
-        return outcome.Result is { } result ? Written($"/t/{topic.Id}", result) : BadRequest();
+        return WrittenOrErrorPage($"/t/{topic.Id}", await levels.ChooseAsync(Me!.Value, topic.Id, level, cancel));
     }
 
     /// <summary>Adds people to a private conversation.</summary>
-    public async Task<IActionResult> OnPostAddAsync(string? to, [FromServices] Participants participants, CancellationToken cancel) =>
-        await topics.FindAsync(RouteId, User, cancel) is { IsConversation: true } topic
-            ? WrittenOrErrorPage(topic.Address, await participants.AddAsync(topic, to, User, cancel))
-            : NotFound();
+    public async Task<IActionResult> OnPostAddAsync(string? to, [FromServices] Participants participants, CancellationToken cancel)
+    {
+        if (await topics.FindAsync(RouteId, User, cancel) is not { IsConversation: true } topic)
+            return NotFound();
+        var outcome = await participants.AddAsync(topic, to, User, cancel);
+        if (outcome.Result is { } result)
+            return Written(topic.Address, result);
+        Body = (await FindKeptAsync(FormPlace.OfReply(topic.Id), cancel))?.Body;
+        return await RefusedAsync(topic, outcome.Refusal!, cancel);
+    }
 
     /// <summary>Leaves a private conversation.</summary>
     public async Task<IActionResult> OnPostLeaveAsync([FromServices] Participants participants, CancellationToken cancel) =>
@@ -264,6 +274,19 @@ public sealed class TopicModel(
             IsReadOften = Shown.Posts.IsKept,
         };
         return HttpContext.RequestServices.GetRequiredService<MemberParts>().WithLayoutAsync(this, shape);
+    }
+
+    /// <summary>The post at its new place, if the reader gets it there. A post that is still on the page needs no query.</summary>
+    private async ValueTask<PostView?> FindMovedAsync(Guid id, CancellationToken cancel) =>
+        !Shown.Posts.Posts.Any(post => post.Id == id && !post.IsMovedAway)
+        && await places.FindShownAsync(id, User, cancel) is { IsMovedAway: false } moved
+            ? moved
+            : null;
+
+    private async Task<IActionResult> RefusedAsync(TopicView topic, Refusal refusal, CancellationToken cancel)
+    {
+        await LoadAsync(topic, PageFrom.End, null, cancel);
+        return Refused(refusal);
     }
 
     private async Task<IActionResult> RepliedAsync(TopicView topic, Posted posted, CancellationToken cancel)

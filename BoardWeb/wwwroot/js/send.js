@@ -29,8 +29,9 @@ const maxKeptAlive = 15000;
  * @param {Response} answer
  */
 async function reasonIn(answer) {
-  if (![413, 422, 429].includes(answer.status)) return null;
+  if (![403, 404, 413, 422, 429].includes(answer.status)) return null;
   const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
+  if (answer.status <= 404) return requests.refusalIn(page);
   return page.querySelector('#reply .field-validation-error')?.textContent || null;
 }
 
@@ -82,7 +83,7 @@ function skipUnread(posts, reply) {
   if (!reading || !readOn || !next || next === reply) return;
   if (reading.at(next) > reading.at(readOn)) {
     readOn.dataset.at = reading.at(next);
-    readOn.querySelector('a')?.setAttribute('href', `?at=${next.dataset.id}#${next.id}`);
+    readOn.querySelector('a')?.setAttribute('href', `?at=${next.dataset.id}${next.matches('.moved') ? '&old=1' : ''}#${next.id}`);
   }
   reading.goAhead();
 }
