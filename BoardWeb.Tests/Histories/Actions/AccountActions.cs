@@ -170,7 +170,7 @@ internal static class AccountActions
             ("confirmed", true)
         );
 
-    private static async Task<Person> Join(Scene s, string name)
+    internal static async Task<Person> Join(Scene s, string name)
     {
         var who = new Person(name) { IsApproved = !s.Model.NeedsApproval };
         s.Changes("/people", "/moderation");

@@ -39,10 +39,7 @@ internal sealed class SendingBoard(HistoryBoard board, Replica replica, SmtpSink
 
         void ChangeServices(IServiceCollection services)
         {
-            foreach (var sender in Senders)
-                services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == sender));
-            // Rows that are ahead of the clock must not become due between the turns of two boards.
-            services.AddSingleton(new CallbackDelays(-CallbackRules.MaxAge, -CallbackRules.MaxAge));
+            SendOnRequest(services);
             bug?.Invoke(services);
         }
 
@@ -60,6 +57,15 @@ internal sealed class SendingBoard(HistoryBoard board, Replica replica, SmtpSink
                 From = "board@connect.example",
             };
         }
+    }
+
+    /// <summary>The board sends nothing by itself, and each notification is due at once.</summary>
+    public static void SendOnRequest(IServiceCollection services)
+    {
+        foreach (var sender in Senders)
+            services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == sender));
+        // Rows that are ahead of the clock must not become due between the turns of two boards.
+        services.AddSingleton(new CallbackDelays(-CallbackRules.MaxAge, -CallbackRules.MaxAge));
     }
 
     /// <summary>Afterwards pages and searches have these rows.</summary>

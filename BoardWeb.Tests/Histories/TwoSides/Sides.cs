@@ -36,7 +36,10 @@ internal sealed class Sides : IAsyncDisposable
     public Login Guest { get; } = new(Person.Guest);
 
     /// <param name="clock">With it, both sides send from their start.</param>
-    public static async Task<Sides> StartAsync(StageOn stage, TimeProvider? clock = null)
+    public static Task<Sides> StartAsync(StageOn stage, TimeProvider? clock = null) =>
+        StartAsync(stage, replica => StartBoardAsync(replica, clock));
+
+    public static async Task<Sides> StartAsync(StageOn stage, Func<Replica, Task<HistoryBoard>> startBoard)
     {
         var (sides, number) = (new Sides(), Interlocked.Increment(ref _started));
         var (a, b) = (await Replica.CreateAsync(stage, $"side_a{number}"), await Replica.CreateAsync(stage, $"side_b{number}"));
@@ -47,7 +50,7 @@ internal sealed class Sides : IAsyncDisposable
             isNew: false
         );
         await b.ApplyAsync(await a.TakeAsync(0));
-        var boards = await Task.WhenAll(new[] { a, b }.Select(replica => Task.Run(() => StartBoardAsync(replica, clock))));
+        var boards = await Task.WhenAll(new[] { a, b }.Select(replica => Task.Run(() => startBoard(replica))));
         sides._sides.AddRange([new("A", boards[0], a, sides), new("B", boards[1], b, sides)]);
         foreach (var (i, board) in boards.Index())
             board.Node.Service<WriteBatcher>().Origin = 21 + i;

@@ -1,0 +1,84 @@
+using Connect.BoardWeb.Integrations.Callbacks;
+using Connect.BoardWeb.Integrations.Inbox;
+using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Tests.Histories.Leaks;
+using Connect.BoardWeb.Tests.Histories.TwoSides;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Settings;
+using Microsoft.Extensions.DependencyInjection;
+using MimeKit;
+
+namespace Connect.BoardWeb.Tests.Histories.News;
+
+/// <summary><see cref="TwoSides.Sides"/> with a mail server. They send, take emails and save the marks of pages only on request.</summary>
+internal sealed class MailingSides(Sides sides, SmtpSink sink) : IAsyncDisposable
+{
+    private const string Address = "board@connect.example";
+
+    private int _names;
+
+    public Sides Sides => sides;
+
+    public SmtpSink Sink => sink;
+
+    public static async Task<MailingSides> StartAsync(StageOn stage)
+    {
+        var sink = SmtpSink.Start(authentication: false);
+        var ring = With(RingSettings.Empty, RingSettings.Mail, $"host=127.0.0.1 port={sink.Port} tls=none from={Address}");
+        ring = With(ring, RingSettings.Inbox, $"host=mailbox.invalid account=board password=unused key=shared address={Address}");
+        var sides = await Sides.StartAsync(stage, replica => HistoryBoard.StartAsync(replica.Server, replica.Schema, Change, Configure));
+        return new(sides, sink);
+
+        void Change(IServiceCollection services)
+        {
+            SendingBoard.SendOnRequest(services);
+            services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == typeof(InboxReader)));
+            services.AddSingleton(new MarkDelay(Timeout.InfiniteTimeSpan));
+        }
+
+        void Configure(NodeSettings settings)
+        {
+            settings.SenderSettleSeconds = 0;
+            settings.Use(ring);
+        }
+
+        static RingSettings With(RingSettings known, string group, string values) =>
+            known.With(group, values.Split(' ').Select(v => v.Split('=')).ToDictionary(v => v[0], v => v[1]), "n1", DateTimeOffset.UtcNow);
+    }
+
+    /// <summary>A name that no earlier history on these boards has used.</summary>
+    public string NewName(string name) => $"{name}{++_names}";
+
+    public async Task SaveMarksAsync(Side side)
+    {
+        sides.AgreeOnTime();
+        await side.Board.Node.Service<ReadMarks>().SaveWaitingAsync();
+    }
+
+    /// <summary>Does the work of the <see cref="CallbackScheduler"/>, so only people whom the board finds by itself get emails.</summary>
+    public async Task SendAsync(Side side, IEnumerable<Guid> among)
+    {
+        var node = side.Board.Node;
+        sides.AgreeOnTime();
+        await side.Board.StepAsync();
+        foreach (var account in (await node.Service<CallbackTriggers>().TakeAsync(default)).Notified.Intersect(among))
+            await Wait.UntilAsync(
+                async () => !(await node.Service<CallbackSender>().TakeTurnAsync(account, default) <= DateTimeOffset.UtcNow),
+                "all notifications are sent"
+            );
+    }
+
+    /// <summary>The email reaches the board where its mailbox hands it over.</summary>
+    public Task<Handled> ReceiveAsync(Side side, MimeMessage mail)
+    {
+        var node = side.Board.Node;
+        sides.AgreeOnTime();
+        return node.Service<MailIntake>().TakeAsync(new(mail, new(default, DateTimeOffset.UtcNow, 0)), node.Settings.Inbox(), default);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await sides.DisposeAsync();
+        await sink.DisposeAsync();
+    }
+}

@@ -1,0 +1,54 @@
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Histories.News;
+
+/// <summary>A post was there when its reader marked the topic, or it is news (docs/internals/histories.md).</summary>
+[Trait("Run", "slow")]
+public sealed class NewsHistoryTests(MariaDbStage mariaDb, MySqlStage mysql, NewsHistoryTests.Boards shared)
+    : IClassFixture<NewsHistoryTests.Boards>
+{
+    /// <summary>So many histories share two boards, whose rows are all compared at each exchange.</summary>
+    private const int SeedsOfBoards = 10;
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(7)]
+    [InlineData(3, Traits = ["Run", "all"])]
+    [InlineData(2, Traits = ["Run", "all"])]
+    public async Task A_post_was_there_when_it_was_marked_or_is_unread_notified_and_mailed(int seed) =>
+        Assert.True(await new NewsHistory(await shared.OnAsync(StageOf(seed)), seed).RunAsync() > 0);
+
+    /// <summary><c>scripts/test --all histories</c> runs it.</summary>
+    [Fact(Explicit = true), Trait("Run", "all"), Trait("Part", "histories")]
+    public async Task No_history_in_the_given_time_loses_news_or_repeats_it()
+    {
+        var (search, expected) = (new SeedSearch(), 0);
+        await search.RunAsync(async seed =>
+        {
+            if (seed % SeedsOfBoards == 0)
+                await shared.DisposeAsync();
+            expected += await new NewsHistory(await shared.OnAsync(StageOf(seed)), seed).RunAsync();
+            return null;
+        });
+        search.End("of news", $"{expected} checks of new posts");
+    }
+
+    private StageOn StageOf(int seed) => seed % 2 == 1 ? mariaDb : mysql.Started();
+
+    /// <summary>The boards on each stage. After their disposal, the next history starts new ones.</summary>
+    public sealed class Boards : IAsyncDisposable
+    {
+        private readonly Dictionary<StageOn, MailingSides> _known = [];
+
+        public async ValueTask DisposeAsync()
+        {
+            foreach (var boards in _known.Values)
+                await boards.DisposeAsync();
+            _known.Clear();
+        }
+
+        internal async Task<MailingSides> OnAsync(StageOn stage) =>
+            _known.TryGetValue(stage, out var boards) ? boards : _known[stage] = await MailingSides.StartAsync(stage);
+    }
+}
