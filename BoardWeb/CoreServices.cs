@@ -51,6 +51,7 @@ internal static class CoreServices
             .AddProjection<MergedAccounts>()
             .AddProjection<NameChanges>()
             .AddProjection<GroupDirectory>()
+            .AddProjection<ArrivedRows>() // before the posts, so that a new mark covers all that lists show
             .AddProjection<TopicDirectory>();
         services
             .AddProjection<ChannelColors>()

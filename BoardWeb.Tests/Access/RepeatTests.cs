@@ -33,9 +33,11 @@ public sealed class RepeatTests(AccessBoards boards)
     private static readonly string[] Ignored =
     [
         "read_mark",
+        "read_coverage",
         "mention",
         "notice_date",
         "callback",
+        "callback_post",
         "mail_log",
         "hook_delivery",
         "digest_sent",

@@ -41,7 +41,7 @@ public sealed class PostStatementTests(MariaDbStage ring)
             Assert.Equal(
                 1,
                 await ring.SqlAsync(c =>
-                    c.ExecuteScalar<int>("SELECT COUNT(*) FROM read_mark WHERE up_to = @id", new { id = Uuid7.ToBytes(id) })
+                    c.ExecuteScalar<int>("SELECT COUNT(*) FROM read_coverage WHERE up_to = @id", new { id = Uuid7.ToBytes(id) })
                 )
             );
             return (statements, writes.Commits - before);

@@ -125,7 +125,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
             1,
             await stage.SqlAsync(c =>
                 c.ExecuteScalar<int>(
-                    "SELECT COUNT(*) FROM read_mark WHERE subject_id = @topic AND account_id <> @admin",
+                    "SELECT COUNT(*) FROM read_coverage WHERE subject_id = @topic AND account_id <> @admin",
                     new
                     {
                         topic = Uuid7.ToBytes(topic),
@@ -244,7 +244,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
                 c.ExecuteScalar<int>(
                     """
                     SELECT COUNT(*)
-                    FROM read_mark r JOIN topic t ON t.id = r.subject_id
+                    FROM read_coverage r JOIN topic t ON t.id = r.subject_id
                     WHERE t.id = @topic AND r.account_id <> t.author_id
                     """,
                     new { topic = Uuid7.ToBytes(topic) }
@@ -515,7 +515,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
     [InlineData("[@bob](https://e.example/@ann) https://e.example/@bob <https://e.example/@bob> ![@bob](x)", "")]
     [InlineData("@ @@ @\" @\"\" @\"x @-bob @\"two\nwords\" @~ab12 @bob~ @bob~zzzz @\"<b>\" @\"a  b\" @a\u202Eb", "bob a")]
     [InlineData("@" + "aaaaaaaaaabbbbbbbbbbccccccccccddddddddddeeeeeeeeee", "")]
-    [InlineData("@a @b @c @d @e @f @g @h @i @j @k @l", "a b c d e f g h i j")]
+    [InlineData("@a @b @c @d @e @f @g @h @i @j @k @l", "a b c d e f g h i j k l")]
     public void Mentions_are_found_except_in_code_quotes_links_and_addresses(string body, string expected) =>
         Assert.Equal(expected, string.Join(' ', MarkdownText.MentionsIn(body)));
 

@@ -43,7 +43,7 @@ public sealed class UnsavedMarkTests
             Assert.Equal([topics[0].Topic], await SavedAsync(annId));
 
             var commits = 0;
-            writes.Written += rows => commits += rows.Any(row => row is NewReadMark) ? 1 : 0;
+            writes.Written += rows => commits += rows.Any(row => row is NewReadCoverage) ? 1 : 0;
             Read(annId, 1);
             Read(annId, 2);
             await marks.SaveWaitingAsync();
@@ -72,7 +72,7 @@ public sealed class UnsavedMarkTests
 
         Task<List<Guid>> SavedAsync(Guid account) =>
             stage.SqlAsync(c =>
-                c.Query<byte[]>($"SELECT subject_id FROM read_mark WHERE account_id = 0x{account:N} ORDER BY 1").Select(Ids.Of).ToList()
+                c.Query<byte[]>($"SELECT subject_id FROM read_coverage WHERE account_id = 0x{account:N} ORDER BY 1").Select(Ids.Of).ToList()
             );
     }
 }

@@ -86,6 +86,7 @@ internal static class NotificationEndpoints
             .AddSingleton<PostRanges>()
             .AddSingleton<Unread>()
             .AddSingleton<TopicNews>()
+            .AddSingleton<SeenNotifications>()
             .AddSingleton<NotificationReader>()
             .AddSingleton<PublicNotifications>()
             .AddSingleton<NotificationCount>()
@@ -100,7 +101,7 @@ internal static class NotificationEndpoints
         services.AddSingleton(Participants.Invitation).AddSingleton<MovedReaders>().AddSingleton<MovedReplies>();
         services.AddWithJobs<HeaderWatch>();
         services.AddSingleton(new MarkDelay(TimeSpan.FromSeconds(1)));
-        services.AddSingleton<ReadMarks>().AddHostedService(p => p.GetRequiredService<ReadMarks>());
+        services.AddSingleton<MarkProgress>().AddSingleton<ReadMarks>().AddHostedService(p => p.GetRequiredService<ReadMarks>());
     }
 
     public static void MapNotifications(this RouteGroupBuilder api)

@@ -33,6 +33,8 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
     {
         if (await mentions.WhyAmbiguousAsync(user, "", body, cancel) is { } ambiguous)
             return new(ambiguous, null);
+        if (await mentions.WhyTooManyAsync(user, "", body, cancel) is { } tooMany)
+            return new(tooMany, null);
         if (user.May(Right.SkipReview))
             return default;
         var listed = await words.InAsync(cancel, title, body);
@@ -59,6 +61,8 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
     {
         if (await mentions.WhyAmbiguousAsync(user, before, body, cancel) is { } ambiguous)
             return ambiguous;
+        if (await mentions.WhyTooManyAsync(user, before, body, cancel) is { } tooMany)
+            return tooMany;
         if (user.May(Right.SkipReview))
             return null;
         var listed = await words.InAsync(cancel, body);
@@ -70,6 +74,10 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
             ? Refusal.OfBody(T["EditBringsWord", word.Text])
             : await spam.WhyNotEditAsync(user, place, before, body, cancel);
     }
+
+    /// <summary>The only rule for a text that no review applies to.</summary>
+    public Task<Refusal?> WhyTooManyMentionsAsync(ClaimsPrincipal user, string body, CancellationToken cancel) =>
+        mentions.WhyTooManyAsync(user, "", body, cancel);
 
     /// <summary>As <see cref="ReviewEditAsync"/>, for an edit that only ticks tasks. It adds no words, but shows the user's name.</summary>
     public async Task<Refusal?> ReviewTickAsync(ClaimsPrincipal user, string body, CancellationToken cancel)

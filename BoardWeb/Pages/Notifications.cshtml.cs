@@ -14,7 +14,6 @@ public sealed class NotificationsModel(NotificationReader notifications, ReadMar
     public async Task OnGetAsync(Guid? after, CancellationToken cancel)
     {
         IsLaterPage = after is not null;
-        await marks.SaveWaitingAsync(Me!.Value).WaitAsync(cancel);
         Shown = await notifications.PageAsync(User, after, NotificationReader.PageSize, cancel);
         if (IsLaterPage || Me is not { } me || !HttpMethods.IsGet(Request.Method) || Request.Headers.ContainsKey("Sec-Purpose"))
             return;

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -14,15 +15,19 @@ namespace Connect.BoardWeb.Publishing;
 /// Takes the readers of moved posts along: followers follow the new place, and what they have read stays read. No index finds the readers
 /// of a topic, because each page view would have to write it. So this goes through all accounts.
 /// </summary>
-public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, ReadMarks waiting, UnreadMarks unreadAgain)
+public sealed class MovedReaders(
+    BoardDatabase database,
+    WriteBatcher writes,
+    ReadMarks waiting,
+    UnreadMarks unreadAgain,
+    ReaderTopics reader,
+    TopicDirectory directory,
+    ArrivedRows arrived,
+    RowDates dates
+)
 {
     /// <summary>The number of accounts in one query. They need up to twice as many rows in one transaction.</summary>
     private const int AtOnce = 1000;
-
-    private static readonly string Marks = $"""
-        SELECT r.account_id, r.subject_id, MAX(r.up_to) FROM read_mark r FORCE INDEX (by_account)
-        WHERE r.account_id IN @accounts AND r.subject_id IN @subjects AND {ValidId.Is("r.up_to")} GROUP BY r.account_id, r.subject_id
-        """;
 
     private static readonly string Levels = $"""
         SELECT a.account_id, a.topic_id, a.id, a.level FROM attention a FORCE INDEX (by_topic)
@@ -40,7 +45,7 @@ public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, Re
     )
     {
         await waiting.SaveWaitingAsync();
-        var move = new Move(from, existing, target, moved);
+        var (move, coverage) = (new Move(from, existing, target, moved), arrived.Now());
         for (var last = Guid.Empty; await database.ReadAsync(c => AccountsAfter(c, last), cancel) is [.., var end] some; last = Ids.Of(end))
         {
             var limits = await LimitsAsync(some, from.Id, cancel);
@@ -52,7 +57,7 @@ public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, Re
             await writes.WriteAsync(
                 new(next =>
                     [
-                        .. marks.Select(m => new NewReadMark(next(), m.Account, subject, m.UpTo)),
+                        .. marks.Select(m => arrived.RowOf(next(), m.Account, subject, coverage.To(m.UpTo))),
                         .. levels,
                         new NewImportNote(next(), target),
                     ]
@@ -77,33 +82,35 @@ public sealed class MovedReaders(BoardDatabase database, WriteBatcher writes, Re
     }
 
     /// <summary>For each reader, the new id of the last moved post before the first unread one.</summary>
-    private static List<(Guid Account, Guid UpTo)> MarksOf(
+    private List<(Guid Account, Guid UpTo)> MarksOf(
         DbConnection connection,
         List<byte[]> accounts,
         Move move,
         Dictionary<Guid, Guid> limits
     )
     {
-        var ofMoved = MovedMarks.SubjectOf(move.From.Id);
-        Guid[] subjects = [move.From.Id, move.From.Channel, ofMoved];
-        var rows = connection.Query<(byte[] Account, byte[] Subject, byte[] UpTo)>(
-            Marks,
-            new { accounts, subjects = subjects.Select(Ids.Bytes) }
-        );
-        return
-        [
-            .. from marks in rows.GroupBy(r => Ids.Of(r.Account), r => (IsOfMoved: Ids.Of(r.Subject) == ofMoved, UpTo: Ids.Of(r.UpTo)))
-            let limit = limits.GetValueOrDefault(marks.Key, Guid.AllBitsSet)
-            let read = move
-                .Posts.TakeWhile(p =>
-                    p.Post.AuthorId == marks.Key
-                    || (p.Post.Id <= limit && marks.Any(m => p.Post.Id <= m.UpTo && (!m.IsOfMoved || p.Post.Origin == ImportedRow.Origin)))
-                )
-                .LastOrDefault()
-            where read.Post is not null
-            select (marks.Key, read.Place),
-        ];
+        var (topic, channel, ofMoved) = (move.From.Id, move.From.Channel, MovedMarks.SubjectOf(move.From.Id));
+        var marks = reader.ReadMarks(connection, accounts.ConvertAll(Ids.Of), [topic, channel, ofMoved]);
+        var found = new List<(Guid Account, Guid UpTo)>();
+        foreach (var account in marks.Keys.Select(key => key.Account).Distinct())
+        {
+            var state = new ReaderSubject(Of(topic).With(Of(channel)), Of(ofMoved), null);
+            var limit = limits.GetValueOrDefault(account, Guid.AllBitsSet);
+            var read = move.Posts.TakeWhile(p =>
+                p.Post.AuthorId == account || (p.Post.Id <= limit && state.Covers(EntryOf(p.Post), dates))
+            );
+            if (read.LastOrDefault() is { Post: not null } last)
+                found.Add((account, last.Place));
+
+            MarkSet Of(Guid subject) => marks.GetValueOrDefault((account, subject)).Marks;
+        }
+        return found;
     }
+
+    /// <summary>A post that is too old to be in memory cannot be late.</summary>
+    private PostEntry EntryOf(PostView post) =>
+        directory.Posts.Published.Find(post.Id)
+        ?? new(post.Id, post.Topic, post.StoredAuthor, IsLive: true, IsPublic: true) { Origin = post.Origin };
 
     /// <summary>A new topic gets all choices. An existing one gets the followers who have made no choice about it. The rows keep their
     /// time, from which posts count as new.</summary>

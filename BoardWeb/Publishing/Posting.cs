@@ -32,6 +32,7 @@ public sealed class Posting(
     ReviewPolicy review,
     TopicLocks locks,
     RecipientFinder recipientFinder,
+    ArrivedRows arrived,
     RepeatedForms repeated,
     Participants participants,
     VisibleFiles files,
@@ -187,7 +188,7 @@ public sealed class Posting(
 
     /// <param name="inReplyTo">A post of the same topic; null if the post answers the topic.</param>
     /// <param name="key">As in <see cref="CreateTopicAsync"/>.</param>
-    /// <param name="marksRead">Earlier posts count as read. False for forms, because their pages report what was read.</param>
+    /// <param name="marksRead">Earlier posts count as read. False for forms and emails, which know what was read.</param>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<PostingResult> ReplyAsync(
         ClaimsPrincipal user,
@@ -262,6 +263,8 @@ public sealed class Posting(
     {
         if (Check(user, body, (KeyField, PostRules.Key(key))) is { } refusal)
             return refusal;
+        if (await review.WhyTooManyMentionsAsync(user, body!, cancel) is { } tooMany)
+            return tooMany;
         body = await files.WithoutNewReadersAsync(body!, user, cancel);
         return await SavePostAsync(topic, AuthorOf(user), body, null, RequestKey(AuthorOf(user), key, 0xFF), ForStaff, marksRead, cancel);
     }
@@ -403,6 +406,7 @@ public sealed class Posting(
             ? await recipientFinder.OfPostAsync(topic, author, body, inReplyTo, cancel)
             : Recipients.None(author);
         var after = await posts.FloorOfReplyAsync(topic, inReplyTo, cancel);
+        Coverage? read = marksRead ? arrived.ShownIn(topic) : null;
         var result = await writes.WriteAsync(
             new(
                 next =>
@@ -411,7 +415,7 @@ public sealed class Posting(
                     return
                     [
                         new NewPost(post, topic, author, inReplyTo, body, requestKey),
-                        .. marksRead ? [new NewReadMark(next(), author, topic, post)] : Array.Empty<NewRow>(),
+                        .. read is { } shown ? [arrived.RowOf(next(), author, topic, shown.To(post))] : Array.Empty<NewRow>(),
                         .. Held(next, post, author, heldFor),
                         .. NewFileUse.In(body, topic, author, next),
                         .. to.Rows(next, post, post, topic),

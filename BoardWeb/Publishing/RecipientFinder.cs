@@ -69,8 +69,9 @@ public sealed class RecipientFinder(
             : await groups.AddAsync(keys, await database.ReadAsync(c => Mentioned(c, keys), cancel), author, cancel);
     }
 
+    /// <summary>Previews and texts of old releases can have more mentions than a new text.</summary>
     private Dictionary<string, Guid> Mentioned(DbConnection connection, IReadOnlyList<string> keys) =>
-        Mentions.Find(connection, keys).ToDictionary(named => named.Key, named => merged.Resolve(named.Value));
+        Mentions.Find(connection, keys).Take(Mentions.MaxPeople).ToDictionary(named => named.Key, named => merged.Resolve(named.Value));
 
     private Guid? AuthorOf(DbConnection connection, Guid post) =>
         StoredRows.OfPosts(connection, post) is [var stored] ? merged.Resolve(stored.Author) : null;

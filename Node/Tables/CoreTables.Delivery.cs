@@ -140,6 +140,20 @@ public static partial class CoreTables
         Grants = Table.Never,
     };
 
+    public static readonly Table CallbackPost = new()
+    {
+        Name = "callback_post",
+        Step = 31,
+        Columns = [Id("account_id"), Id("callback_id"), Id("post_id")],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+        Grants = Table.Never,
+    };
+
     public static readonly Table Callback = new()
     {
         Name = "callback",

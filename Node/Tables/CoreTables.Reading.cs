@@ -9,6 +9,9 @@ public static partial class CoreTables
     /// <summary>The subject of a <see cref="ReadMark"/> that counts for all topics. Only imports write it.</summary>
     public static readonly Guid AllTopics = new("00000000-0000-7000-8000-616c6c746f70");
 
+    /// <summary>The subject of the <see cref="ReadCoverage"/> that says what the node had when it sent a digest.</summary>
+    public static readonly Guid Digests = new("00000000-0000-7000-8000-646967657374");
+
     public static readonly Table ReadMark = new()
     {
         Name = "read_mark",
@@ -20,6 +23,20 @@ public static partial class CoreTables
         Erasure = [],
         Move = Move.Stays,
         Followed = ["account_id", "subject_id", "up_to"],
+        Grants = Table.Never,
+    };
+
+    public static readonly Table ReadCoverage = new()
+    {
+        Name = "read_coverage",
+        Step = 31,
+        Columns = [Id("account_id"), Id("subject_id"), Id("up_to"), Flag("with_held"), Flag("is_behind"), Bytes("coverage", 801)],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id", "subject_id", "coverage"],
         Grants = Table.Never,
     };
 

@@ -15,7 +15,7 @@ public sealed record RowChange(Table Table, long Origin, Guid Id, byte[][] Value
     public string TextIn(string column) => Encoding.UTF8.GetString(ValueIn(column));
 
     /// <remarks>Without LINQ, because each node calls it for each row.</remarks>
-    private byte[] ValueIn(string column)
+    public byte[] ValueIn(string column)
     {
         var followed = Table.Followed!;
         for (var i = 0; i < followed.Count; i++)

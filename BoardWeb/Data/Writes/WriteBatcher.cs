@@ -89,6 +89,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// several boards on one server set it before the start.</summary>
     public long? Origin { get; set; }
 
+    /// <summary>The origin of the rows that <see cref="Written"/> reports.</summary>
+    public long LastOrigin { get; private set; }
+
     /// <summary>The deadline of one attempt to commit.</summary>
     private TimeSpan AttemptTimeout => _database.WriteTimeout;
 
@@ -554,7 +557,8 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// transaction.</param>
     private string Insert(DbConnection connection, List<NewRow> rows, List<UniqueValue> absent)
     {
-        using var command = InsertCommand(connection, rows, absent, Origin ?? _server!.ServerId);
+        LastOrigin = Origin ?? _server!.ServerId;
+        using var command = InsertCommand(connection, rows, absent, LastOrigin);
         try
         {
             return _server!.OwnPart((string)command.ExecuteScalar()!);

@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
@@ -20,7 +19,7 @@ public sealed class ReactionWriter(
     MergedAccounts merged,
     ChannelReader channels,
     WriteBatcher writes,
-    RowDates dates
+    SeenNotifications seen
 )
 {
     internal static readonly GroupedNotice Notice = new(
@@ -56,10 +55,7 @@ public sealed class ReactionWriter(
             return await writes.WriteAsync(Write.Nothing);
         if (given && TopicRules.IsArchivedFor(await channels.FindToWriteAsync(post.Channel, user, cancel), user))
             return Refusal.Forbidden(T["ChannelArchived"]);
-        var tells =
-            mine.Count == 0
-            && post.AuthorId != me
-            && !await database.ReadAsync(c => Notice.IsNew(c, dates, post.AuthorId, post.Id), cancel);
+        var tells = mine.Count == 0 && post.AuthorId != me && !await seen.HasNewAsync(Notice, post.AuthorId, post.Id, post.Topic, cancel);
         return await writes.WriteAsync(
             new(next =>
             {

@@ -49,6 +49,22 @@ public sealed class GroupMentions(GroupDirectory groups, AccountReader accounts,
         return found;
     }
 
+    /// <summary>An error if the text adds mentions, and has more than can be notified.</summary>
+    /// <param name="before">The text that it replaces; empty for a new post.</param>
+    public async Task<Refusal?> WhyTooManyAsync(ClaimsPrincipal user, string before, string body, CancellationToken cancel)
+    {
+        if (body.AsSpan().CountAny(Mentions.AtSigns.AsSpan()) <= Mentions.MaxPeople)
+            return null;
+        var keys = MarkdownText.MentionsIn(body);
+        if (keys.Count <= Mentions.MaxPeople || AddedTo(before, body).Count == 0)
+            return null;
+        var people = await database.ReadAsync(c => Mentions.Find(c, keys), cancel);
+        var mentioned = await AddAsync(keys, people, Identity.AccountOf(user)!.Value, cancel);
+        return mentioned.Count > Mentions.MaxPeople || keys.Count > Mentions.MaxNames
+            ? Refusal.OfBody(T["MentionsTooMany", Mentions.MaxPeople])
+            : null;
+    }
+
     /// <summary>An error if the text adds a name that a person shares with a group which the user can see.</summary>
     /// <param name="before">The text that it replaces; empty for a new post.</param>
     public async Task<Refusal?> WhyAmbiguousAsync(ClaimsPrincipal user, string before, string body, CancellationToken cancel)

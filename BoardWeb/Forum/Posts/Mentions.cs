@@ -94,8 +94,11 @@ public static class Mentions
     /// <summary>The sign before a name: in ASCII, and in full and small width, which keyboards for Chinese and Japanese produce.</summary>
     internal const string AtSigns = "@＠﹫";
 
-    /// <summary>The maximum number of people that a text can mention. Further mentions are plain text.</summary>
-    public const int MaxPeople = 10;
+    /// <summary>The maximum number of people and groups that a text can mention: enough for a team. Each gets a row.</summary>
+    public const int MaxPeople = 50;
+
+    /// <summary>The maximum number of names that are looked up for a text. Most of them can be words that mean nobody.</summary>
+    public const int MaxNames = 500;
 
     /// <summary>Stands before the key of a group where it is stored with those of people. No name of a person begins like this.</summary>
     public const string OfGroup = "@";

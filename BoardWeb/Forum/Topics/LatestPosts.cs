@@ -1,6 +1,9 @@
 using System.Data.Common;
+using System.Globalization;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
 using Dapper;
@@ -10,23 +13,51 @@ namespace Connect.BoardWeb.Forum.Topics;
 /// <summary>A post without its text.</summary>
 /// <param name="IsLive">It is not held for review, deleted or removed.</param>
 /// <param name="IsPublic">It is live, and no earlier post has the same request key.</param>
-public sealed record PostEntry(Guid Id, Guid Topic, Guid Author, bool IsLive, bool IsPublic);
+public sealed record PostEntry(Guid Id, Guid Topic, Guid Author, bool IsLive, bool IsPublic)
+{
+    public long Origin { get; init; }
+
+    /// <summary>Its <see cref="RowDates.Earliest"/>.</summary>
+    public Guid Date { get; init; } = Id;
+
+    /// <summary>Null unless it was held for review, alone or with its topic, and then approved in this place.</summary>
+    public FirstApproval? Approval { get; init; }
+
+    /// <summary>The date from which it could be read.</summary>
+    public Guid Published => Approval?.Date > Date ? Approval.Date : Date;
+
+    /// <summary>False if an import or a move has brought it, because these make no post news.</summary>
+    public bool CanBeLate => Origin != ImportedRow.Origin || Approval is not null;
+}
+
+/// <summary>The decision that has published a held post.</summary>
+/// <param name="Date">Its <see cref="RowDates.Earliest"/>.</param>
+public sealed record FirstApproval(Guid Id, long Origin, Guid Date);
 
 /// <summary>The latest posts of the board in memory, for the numbers of unread posts and for the activity of the week. It is part of the
 /// <see cref="TopicDirectory"/>, and changes only in the feed's turn.</summary>
 public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDates dates)
 {
-    /// <summary>The number of posts, about 120 bytes each.</summary>
+    /// <summary>The number of posts, about 300 bytes each.</summary>
     public const int MaxPosts = 20_000;
 
     /// <summary>The number of posts, and of topics, in one query. It must end within the deadline of a page.</summary>
     private const int ReadAtOnce = 2000,
         TopicsAtOnce = 50;
 
-    private static readonly string Columns = $"p.id, p.topic_id, p.author_id, {LatestPost.Live.Condition}, {PostSql.Public.Condition}";
+    private const int IdBytes = 16;
+
+    private static readonly string Columns = $"""
+        p.id, p.topic_id, p.author_id, {LatestPost.Live.Condition}, {PostSql.Public.Condition}, p.node, GREATEST(
+          {ApprovalOf("p.id", $"{PostSql.Public.Review}.id IS NOT NULL")},
+          {ApprovalOf("p.topic_id", $"{PostSql.Public.TopicReview}.id > p.id AND p.node <> {ImportedRow.Origin}")})
+        """;
 
     private readonly SortedSet<PostEntry> _posts = new(Comparer<PostEntry>.Create((a, b) => b.Id.CompareTo(a.Id)));
     private readonly Lock _gate = new();
+
+    /// <summary>Also older posts that were approved lately.</summary>
+    public Publications Published { get; } = new();
 
     /// <summary>Those that all readers of their topics can read, latest first.</summary>
     /// <param name="after">Only posts with higher ids.</param>
@@ -42,10 +73,28 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDat
             ];
     }
 
+    /// <summary>The public posts of these topics before <see cref="Publications.Begin"/>, latest first.</summary>
+    internal async Task<List<PostEntry>> OlderAsync(List<Guid> topics, int limit)
+    {
+        var begin = Published.Begin;
+        if (begin == Guid.Empty || topics.Count == 0)
+            return [];
+        // The conditions are slow, so they get only the latest rows, with as many again for those that are not public.
+        var sql = $"""
+            SELECT {Columns}, NULL FROM (
+              SELECT id FROM post FORCE INDEX (by_topic) WHERE topic_id IN ({string.Join(',', topics.Select(id => $"0x{id:N}"))})
+                AND id < 0x{begin:N} ORDER BY id DESC LIMIT {2 * limit}
+            ) older STRAIGHT_JOIN {PostSql.Public.From} WHERE p.id = older.id
+            """;
+        var found = (await database.ReadAsync(c => Query(c, sql))).Posts;
+        return [.. found.Where(p => p.IsPublic && Published.Find(p.Id) is null).OrderByDescending(p => p.Date).Take(limit)];
+    }
+
     internal List<Guid> By(IReadOnlySet<Guid> authors)
     {
+        var published = Published.Select(all => all.Where(p => authors.Contains(p.Author)).Select(p => p.Id));
         lock (_gate)
-            return [.. _posts.Where(p => authors.Contains(p.Author)).Select(p => p.Id)];
+            return [.. _posts.Where(p => authors.Contains(p.Author)).Select(p => p.Id).Union(published)];
     }
 
     /// <summary>Reads these posts, and their later duplicates.</summary>
@@ -98,12 +147,17 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDat
         var before = ValidId.Last;
         for (var read = 0; read < MaxPosts && before != Guid.Empty; read += ReadAtOnce)
             await inTurn(ReadPartAsync, cancel);
+        if (before != Guid.Empty)
+            foreach (var some in (await database.ReadAsync(c => ApprovedSince(c, before), cancel)).Chunk(ReadAtOnce))
+                await inTurn(() => ReadAsync([.. some], cancel), cancel);
 
         async Task ReadPartAsync()
         {
             var sql = $"SELECT {Columns}, NULL FROM {PostSql.Public.From} WHERE p.id < 0x{before:N} ORDER BY p.id DESC LIMIT {ReadAtOnce}";
             var found = (await database.ReadAsync(c => Query(c, sql), cancel)).Posts;
             var last = found.Count < ReadAtOnce ? Guid.Empty : found[^1].Id;
+            var stored = found.Select(p => p.Id).ToHashSet();
+            Published.RemoveWhere(p => p.Id < before && p.Id >= last && !stored.Contains(p.Id));
             lock (_gate)
             {
                 _posts.RemoveWhere(p => p.Id < before && p.Id >= last);
@@ -113,17 +167,58 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDat
         }
     }
 
-    private static (List<PostEntry> Posts, List<Guid> Later) Query(DbConnection connection, string sql)
+    /// <summary>An SQL expression: the id and the origin of the subject's first approval, or an empty text.</summary>
+    /// <param name="isReviewed">A condition that saves the search for most posts.</param>
+    private static string ApprovalOf(string subject, string isReviewed) =>
+        $"""
+            COALESCE(IF({isReviewed}, (SELECT CONCAT(d.id, d.node) FROM decision d FORCE INDEX (by_subject)
+              WHERE d.subject_id = {subject} AND {Approval.IsFirst("d")} AND d.id > p.id AND {ValidId.Is("d.id")}
+                AND d.node <> {ImportedRow.Origin} AND NOT {IdMarks.IsDerived("d.id")} LIMIT 1), NULL), _binary '')
+            """;
+
+    /// <summary>The posts before an id that were approved after it.</summary>
+    private static List<Guid> ApprovedSince(DbConnection connection, Guid id) =>
+        connection
+            .QueryOnce<byte[]>(
+                $"""
+                SELECT subject_id FROM decision WHERE property = '{DecisionProperty.Review}' AND value = '{Approval.Approved}'
+                  AND id > 0x{id:N} AND subject_id < 0x{id:N} ORDER BY id DESC LIMIT {MaxPosts}
+                """
+            )
+            .ConvertAll(Ids.Of);
+
+    private (List<PostEntry> Posts, List<Guid> Later) Query(DbConnection connection, string sql)
     {
-        var rows = connection.QueryOnce<(byte[] Id, byte[] Topic, byte[] By, long Live, long Public, byte[]? Later)>(sql);
+        var rows = connection.QueryOnce<(
+            byte[] Id,
+            byte[] Topic,
+            byte[] By,
+            long Live,
+            long Public,
+            long Origin,
+            byte[] Approval,
+            byte[]? Later
+        )>(sql);
         return (
-            rows.ConvertAll(r => new PostEntry(Ids.Of(r.Id), Ids.Of(r.Topic), Ids.Of(r.By), r.Live != 0, r.Public != 0)),
+            rows.ConvertAll(r => new PostEntry(Ids.Of(r.Id), Ids.Of(r.Topic), Ids.Of(r.By), r.Live != 0, r.Public != 0)
+            {
+                Origin = r.Origin,
+                Date = dates.Earliest(Ids.Of(r.Id)),
+                Approval = r.Approval.Length > IdBytes ? Parse(r.Approval) : null,
+            }),
             [.. rows.Where(r => r.Later is not null).Select(r => Ids.Of(r.Later!))]
         );
+
+        FirstApproval Parse(byte[] found)
+        {
+            var id = Ids.Of(found[..IdBytes]);
+            return new(id, long.Parse(found.AsSpan(IdBytes), CultureInfo.InvariantCulture), dates.Earliest(id));
+        }
     }
 
     private List<PostEntry> Add(List<PostEntry> posts)
     {
+        posts.ForEach(Published.Add);
         lock (_gate)
             foreach (var post in posts)
             {

@@ -81,6 +81,9 @@ internal sealed class TopicSight(int[] classOf, bool?[] shown, int count)
     /// <summary>The number of topics in these classes.</summary>
     public int Count => count;
 
+    /// <summary>Equal for all who see the same classes.</summary>
+    public string Key => string.Concat(shown.Select(isShown => isShown == true ? '1' : '0'));
+
     /// <summary>Null if only the entry of the topic can tell.</summary>
     /// <param name="topic">Of <see cref="TopicTable.NumberOf"/>.</param>
     public bool? Shows(int topic) => topic < classOf.Length && classOf[topic] is var place && place < shown.Length ? shown[place] : null;

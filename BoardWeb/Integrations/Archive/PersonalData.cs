@@ -25,6 +25,7 @@ public sealed class PersonalData(DecisionReader decisions)
         CoreTables.Hook,
         CoreTables.Invitation,
         CoreTables.Callback,
+        CoreTables.CallbackPost,
         CoreTables.MailLog,
         CoreTables.SecretVote,
     ];

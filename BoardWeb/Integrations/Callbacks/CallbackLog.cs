@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.Node.Database;
@@ -18,6 +19,10 @@ public sealed record LoggedCallback(Guid Target, Guid Topic, Guid Post, Guid Aut
     /// <summary>Stands for the author of a post that went to a <see cref="CallbackTarget.IsList"/>. It counts for no limit.</summary>
     public static readonly Guid OfList = Guid.AllBitsSet;
 
+    /// <summary>All posts that it had. Empty for a list, and in the rows of old releases: these stand for all earlier posts of the topic.
+    /// </summary>
+    public IReadOnlyList<Guid> Posts { get; init; } = [];
+
     /// <summary>Null if the attempt has certainly failed, and can be repeated.</summary>
     public static string? OutcomeOf(MailOutcome outcome) =>
         outcome switch
@@ -28,35 +33,46 @@ public sealed record LoggedCallback(Guid Target, Guid Topic, Guid Post, Guid Aut
             _ => null,
         };
 
+    public bool Has(Guid post) => Post == post || Posts.Contains(post);
+
     /// <summary>A moved post has a new id with the same time and counter (<see cref="Uuid7.WithTimeOf"/>).</summary>
-    public bool HasTimeOf(Guid post) => Ids.Bytes(Post).AsSpan(0, 8).SequenceEqual(Ids.Bytes(post).AsSpan(0, 8));
+    public bool HasTimeOf(Guid post) =>
+        Posts.Append(Post).Any(sent => Ids.Bytes(sent).AsSpan(0, 8).SequenceEqual(Ids.Bytes(post).AsSpan(0, 8)));
 }
 
 /// <summary>What was sent to whom. Any node can continue from these rows.</summary>
-public sealed class CallbackLog(BoardDatabase database, WriteBatcher writes, TimeProvider time)
+public sealed class CallbackLog(BoardDatabase database, WriteBatcher writes, ChangeFeed feed, TimeProvider time)
 {
+    /// <summary>An earlier sender's clock can have been behind.</summary>
+    public static readonly TimeSpan ClockReserve = TimeSpan.FromHours(1);
+
     /// <summary>The maximum number of rows that are read: more than all targets of an account can get in a day.</summary>
     private const int MaxRows = 20_000;
 
     /// <summary>The latest first.</summary>
     public async Task<List<LoggedCallback>> OfAsync(Guid account, DateTimeOffset since, CancellationToken cancel)
     {
-        var rows = await database.ReadAsync(
+        var values = new
+        {
+            account = Ids.Bytes(account),
+            since = Ids.Bytes(Uuid7.LowestAt(since)),
+            last = Ids.Bytes(Uuid7.Horizon(time.GetUtcNow())),
+        };
+        var latest = $"WHERE account_id = @account AND id > @since AND id <= @last ORDER BY id DESC LIMIT {MaxRows}";
+        var (rows, posts) = await database.ReadAsync(
             c =>
-                c.Query<(byte[] Id, byte[] Target, byte[] Topic, byte[] Post, byte[] Author, string Outcome)>(
-                    $"""
-                    SELECT id, target_id, topic_id, post_id, author_id, outcome FROM callback
-                    WHERE account_id = @account AND id > @since AND id <= @last ORDER BY id DESC LIMIT {MaxRows}
-                    """,
-                    new
-                    {
-                        account = Ids.Bytes(account),
-                        since = Ids.Bytes(Uuid7.LowestAt(since)),
-                        last = Ids.Bytes(Uuid7.Horizon(time.GetUtcNow())),
-                    }
+                (
+                    c.Query<(byte[] Id, byte[] Target, byte[] Topic, byte[] Post, byte[] Author, string Outcome)>(
+                        $"SELECT id, target_id, topic_id, post_id, author_id, outcome FROM callback {latest}",
+                        values
+                    ),
+                    feed.Has(CoreTables.CallbackPost)
+                        ? c.Query<(byte[] Callback, byte[] Post)>($"SELECT callback_id, post_id FROM callback_post {latest}", values)
+                        : []
                 ),
             cancel
         );
+        var postsOf = posts.ToLookup(r => Ids.Of(r.Callback), r => Ids.Of(r.Post));
         return
         [
             .. rows.Select(r => new LoggedCallback(
@@ -66,12 +82,20 @@ public sealed class CallbackLog(BoardDatabase database, WriteBatcher writes, Tim
                 Ids.Of(r.Author),
                 r.Outcome,
                 Uuid7.TimeOf(Ids.Of(r.Id))
-            )),
+            )
+            {
+                Posts = [.. postsOf[Ids.Of(r.Id)]],
+            }),
         ];
     }
 
     public Task AddAsync(Guid account, LoggedCallback call) =>
         writes.WriteAsync(
-            new(next => [new NewRow(next(), CoreTables.Callback, [account, call.Target, call.Topic, call.Post, call.Author, call.Outcome])])
+            new(next =>
+            {
+                var row = new NewRow(next(), CoreTables.Callback, [account, call.Target, call.Topic, call.Post, call.Author, call.Outcome]);
+                var posts = writes.AllHave(CoreTables.CallbackPost.Step) ? call.Posts : [];
+                return [row, .. posts.Select(post => new NewRow(next(), CoreTables.CallbackPost, [account, row.Id, post]))];
+            })
         );
 }

@@ -14,11 +14,22 @@ namespace Connect.BoardWeb.Integrations.Callbacks;
 
 /// <summary>An unseen message, mention, reply or notice, without its content.</summary>
 /// <param name="Id">The <see cref="RowDates.Of"/> of the notification.</param>
-/// <param name="Began">When the first of the posts that it stands for was written.</param>
-/// <param name="IsFurtherMessage">It stands for all unread posts of a conversation or of a topic, and <paramref name="Post"/> is the
-/// latest.</param>
+/// <param name="Began">When it was published.</param>
+/// <param name="IsFurtherMessage">It is a post of a conversation or of a topic that has no notification of its own.</param>
 /// <param name="IsMoved">The post can have been sent with another id.</param>
-public sealed record Callback(Guid Id, DateTimeOffset Began, Guid Topic, Guid Post, Guid Author, bool IsFurtherMessage, bool IsMoved);
+public sealed record Callback(Guid Id, DateTimeOffset Began, Guid Topic, Guid Post, Guid Author, bool IsFurtherMessage, bool IsMoved)
+{
+    /// <summary>One message has all such posts of a topic that are waiting. Of moved posts and staff notes, only the latest is sent.
+    /// </summary>
+    public bool IsBundled { get; init; }
+
+    /// <summary>The posts that its message has, in order. The last one is <see cref="Post"/>.</summary>
+    public IReadOnlyList<Guid> Posts
+    {
+        get => field ?? [Post];
+        init;
+    }
+}
 
 /// <summary>What an email or a push says.</summary>
 /// <param name="What">What happened.</param>
@@ -42,6 +53,9 @@ public sealed record CallbackMessage(
 
     /// <summary>Null unless the post is in a channel that the person follows.</summary>
     public (ChannelView Channel, string Author)? List { get; init; }
+
+    /// <summary>Empty unless it has several posts. Then these are all of them, in order, with the last one as <see cref="Text"/>.</summary>
+    public IReadOnlyList<(string Author, string Text)> Posts { get; init; } = [];
 }
 
 /// <summary>Chooses from a person's notifications those that call them back. <see cref="NotificationReader"/> decides what they are told,
@@ -68,7 +82,8 @@ public sealed class CallbackReader(
         {
             NotificationKind.Reply or NotificationKind.Mention or NotificationKind.Conversation => notification.Post,
             NotificationKind.Moderators => notification.Post,
-            NotificationKind.Topic when notification.IsPrivate || notification.IsOwnTopic || notification.IsCommitted => notification.Id,
+            NotificationKind.Topic when notification.IsPrivate || notification.IsOwnTopic || notification.IsCommitted =>
+                notification.Newest,
             NotificationKind.Decision when notification is { IsVisible: true, Decision.Kind.CallsBack: true } => notification.Decision.Id,
             _ when notification.Notice is { CallsBack: true } => notification.Post,
             _ => null,
@@ -93,18 +108,32 @@ public sealed class CallbackReader(
                 unseen.Remove(decided);
         var viewer = Viewer.Of(reader) with { OnlyPublished = true };
         var written = await posts.FindAsync([.. unseen.Select(n => PostOf(n)!.Value).Distinct()], viewer, cancel);
-        return
-        [
-            .. from n in unseen
-            let post = written.GetValueOrDefault(PostOf(n)!.Value)
-            where n.Notice is not null || n.Decision is not null || post is { IsDeleted: false }
-            orderby dates.Of(n.Id)
-            let first = dates.Of(IsOfTopic(n) ? n.Post : n.Id)
-            let began = first > dates.Horizon ? time.GetUtcNow() : Uuid7.TimeOf(first)
-            let author = post?.AuthorId ?? n.Decision?.ById ?? n.Author
-            let isMoved = post?.Origin == ImportedRow.Origin
-            select (new Callback(dates.Of(n.Id), began, n.Topic, PostOf(n)!.Value, author, IsOfTopic(n), isMoved), n),
-        ];
+        var calls =
+            from n in unseen
+            from call in n.Kind == NotificationKind.Topic ? OfTopic(n) : OfOther(n)
+            where call.Id > since
+            orderby call.Id
+            select (call, n);
+        return [.. calls];
+
+        IEnumerable<Callback> OfTopic(Notification n) =>
+            from post in n.Unseen
+            where post.Id != n.Newest || written.GetValueOrDefault(post.Id) is { IsDeleted: false }
+            let isMoved = post.Origin == ImportedRow.Origin
+            select new Callback(post.Published, TimeOf(post.Published), n.Topic, post.Id, post.Author, IsFurtherMessage: true, isMoved)
+            {
+                IsBundled = post is { IsPublic: true, CanBeLate: true },
+            };
+
+        IEnumerable<Callback> OfOther(Notification n)
+        {
+            var (id, post) = (dates.Of(n.Id), written.GetValueOrDefault(PostOf(n)!.Value));
+            var (author, isMoved) = (post?.AuthorId ?? n.Decision?.ById ?? n.Author, post?.Origin == ImportedRow.Origin);
+            if (n.Notice is not null || n.Decision is not null || post is { IsDeleted: false })
+                yield return new(id, TimeOf(id), n.Topic, PostOf(n)!.Value, author, IsFurtherMessage: false, isMoved);
+        }
+
+        DateTimeOffset TimeOf(Guid date) => date > dates.Horizon ? time.GetUtcNow() : Uuid7.TimeOf(date);
     }
 
     /// <summary>As <see cref="UnseenAsync"/>, for every post of the followed channels.</summary>
@@ -143,6 +172,7 @@ public sealed class CallbackReader(
         )
             return new(call.Topic, call.Post, null, isFirst, T["Callback.OnlyOnBoard"], T["Callback.ForModerators"], "", source.Address);
         var channel = await followed.ChannelAsync(topic.Channel, member, cancel);
+        var all = call.Posts.Count > 1 ? await posts.FindAsync(call.Posts, member, cancel) : null;
         var what = source switch
         {
             _ when call.Author == LoggedCallback.OfList => T["PostMail.Wrote", post.Author, channel?.Title],
@@ -163,6 +193,14 @@ public sealed class CallbackReader(
         )
         {
             List = channel is null ? null : (channel, post.Writer),
+            Posts =
+            [
+                .. from id in call.Posts
+                let read = all?.GetValueOrDefault(id)
+                where read is { IsDeleted: false }
+                let byline = read.Editor is null ? read.Author : T["AuthorAndEditor", read.Author, read.Editor.By]
+                select (byline, WholePost.MarkdownOf(read, time.GetUtcNow())),
+            ],
         };
 
         // Each notice is a thread of its own.
@@ -172,6 +210,4 @@ public sealed class CallbackReader(
 
     private ClaimsPrincipal AsMember(AccountView account) =>
         Identity.Of(account, "callback", time.GetUtcNow(), scopes: TokenScopes.Of([TokenScopes.Reading]));
-
-    private static bool IsOfTopic(Notification notification) => notification.Kind == NotificationKind.Topic;
 }

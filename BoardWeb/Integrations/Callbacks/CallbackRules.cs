@@ -19,10 +19,10 @@ public static class CallbackRules
     /// <param name="log">What went to this target, the latest first.</param>
     public static DateTimeOffset? DueAt(Callback call, TimeSpan delay, IReadOnlyList<LoggedCallback> log)
     {
-        if (IsSettled(log.Where(l => l.Post == call.Post || (call.IsMoved && MayHaveAuthor(l) && l.HasTimeOf(call.Post)))))
+        if (IsSettled(log.Where(l => l.Has(call.Post) || (call.IsMoved && MayHaveAuthor(l) && l.HasTimeOf(call.Post)))))
             return null;
-        // When the latest message is deleted, the one before it becomes the latest. It was counted in what was sent.
-        if (call.IsFurtherMessage && log.Any(l => l.Topic == call.Topic && l.Post > call.Post))
+        // If the rows do not say whether a later message had this post, it was at least counted there.
+        if (call.IsFurtherMessage && log.Any(l => l.Topic == call.Topic && l.Post > call.Post && (l.Posts.Count == 0 || !call.IsBundled)))
             return null;
         DateTimeOffset?[] bounds =
         [
@@ -32,7 +32,8 @@ public static class CallbackRules
         ];
         return bounds.Max();
 
-        bool MayHaveAuthor(LoggedCallback logged) => logged.Author == call.Author || logged.Author == LoggedCallback.OfList;
+        bool MayHaveAuthor(LoggedCallback logged) =>
+            logged.Author == call.Author || logged.Author == LoggedCallback.OfList || logged.Posts.Count > 1;
     }
 
     /// <summary>True if a post must not be sent again after these attempts.</summary>

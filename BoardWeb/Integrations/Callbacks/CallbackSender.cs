@@ -24,9 +24,6 @@ public sealed class CallbackSender(
     TimeProvider time
 )
 {
-    /// <summary>An earlier sender's clock can have been behind.</summary>
-    private static readonly TimeSpan ClockReserve = TimeSpan.FromHours(1);
-
     /// <summary>Only for people who have something waiting.</summary>
     private readonly ConcurrentDictionary<(Guid Account, bool IsList), Progress> _progress = new();
 
@@ -66,7 +63,7 @@ public sealed class CallbackSender(
             : await reader.UnseenAsync(account, bounds.Max(), cancel);
         if (unseen.Count == 0)
             return null;
-        var sent = (await log.OfAsync(id, now - CallbackRules.MaxAge - ClockReserve, cancel)).ToLookup(l => l.Target);
+        var sent = (await log.OfAsync(id, now - CallbackRules.MaxAge - CallbackLog.ClockReserve, cancel)).ToLookup(l => l.Target);
         return (
             await Task.WhenAll(targets.Select(target => ServeAsync(account, target, unseen, [.. sent[target.Id]], progress, cancel)))
         ).Min();
@@ -101,6 +98,8 @@ public sealed class CallbackSender(
         // The culture applies until the end of this async method.
         (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (target.Language, target.Language);
         var (call, source, _) = waiting[first];
+        if (call.IsBundled)
+            call = Bundle(call.Topic, waiting.Select(w => w.Call));
         var message = await reader.MessageAsync(account, call, source, cancel);
         // The post has left the list since it was found.
         var outcome = target.IsList && message.List is null ? MailOutcome.Refused : await target.SendAsync(message, cancel);
@@ -116,6 +115,13 @@ public sealed class CallbackSender(
             var earlier = sent.FindAll(l => l.Post <= each.Post || dates.Of(l.Post) > dates.Of(each.Post));
             return CallbackRules.DueAt(each, target.Delay, earlier);
         }
+    }
+
+    /// <summary>One message for all posts of a topic that are waiting, also those that are not due yet.</summary>
+    private Callback Bundle(Guid topic, IEnumerable<Callback> waiting)
+    {
+        var calls = waiting.Where(call => call.IsBundled && call.Topic == topic).OrderBy(call => dates.Of(call.Post)).ToList();
+        return calls[^1] with { Posts = calls.ConvertAll(call => call.Post) };
     }
 
     private async Task RecordAsync(Guid account, Progress progress)
@@ -149,18 +155,27 @@ public sealed class CallbackSender(
 
         public void Note(CallbackTarget target, Callback call, MailOutcome outcome, DateTimeOffset now)
         {
-            (Guid, Guid?) paused = (target.Id, outcome == MailOutcome.NotSent ? null : call.Post);
-            if (outcome != MailOutcome.NotSent)
-                _pauses.TryRemove((target.Id, null), out _);
-            if (outcome is MailOutcome.Sent or MailOutcome.Refused)
-                _pauses.TryRemove(paused, out _);
+            if (outcome == MailOutcome.NotSent)
+                Pause(null);
             else
             {
-                var failures = _pauses.GetValueOrDefault(paused).Failures + 1;
-                _pauses[paused] = (failures, now + CallbackRules.PauseAfter(failures, target.FirstPause));
+                _pauses.TryRemove((target.Id, null), out _);
+                foreach (var post in call.Posts)
+                    if (outcome is MailOutcome.Sent or MailOutcome.Refused)
+                        _pauses.TryRemove((target.Id, post), out _);
+                    else
+                        Pause(post);
             }
             if (LoggedCallback.OutcomeOf(outcome) is { } logged)
-                Unrecorded.Enqueue(new(target.Id, call.Topic, call.Post, call.Author, logged, now));
+                Unrecorded.Enqueue(
+                    new(target.Id, call.Topic, call.Post, call.Author, logged, now) { Posts = target.IsList ? [] : call.Posts }
+                );
+
+            void Pause(Guid? post)
+            {
+                var failures = _pauses.GetValueOrDefault((target.Id, post)).Failures + 1;
+                _pauses[(target.Id, post)] = (failures, now + CallbackRules.PauseAfter(failures, target.FirstPause));
+            }
         }
     }
 }

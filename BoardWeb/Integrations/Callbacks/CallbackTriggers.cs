@@ -72,7 +72,9 @@ public sealed class CallbackTriggers(
         // Further messages of a conversation have no row for each recipient.
         foreach (var topic in topics)
             people.UnionWith(await access.PeopleAsync(topic, cancel));
-        people.UnionWith(await commitments.PeopleAsync(noted is null ? ActiveTopics() : topics, cancel));
+        people.UnionWith(
+            await commitments.PeopleAsync(noted is null ? ActiveTopics().Select(topic => topic.Id).ToHashSet() : topics, cancel)
+        );
         if (people.Remove(Conversations.Moderators))
             people.UnionWith(await database.ReadAsync(c => decisions.WithRole(c, Roles.Moderator, Roles.Administrator), cancel));
         if (people.Where(id => groups.Known.Find(id) is not null).ToList() is { Count: > 0 } mentioned)
@@ -94,7 +96,16 @@ public sealed class CallbackTriggers(
 
     private Guid DayAgo => Uuid7.LowestAt(time.GetUtcNow() - CallbackRules.MaxAge);
 
-    private HashSet<Guid> ActiveTopics() => [.. directory.Known.ActiveSince(DayAgo).Select(topic => topic.Id)];
+    /// <summary>Those with a post that was written or approved in the last day.</summary>
+    private List<TopicEntry> ActiveTopics()
+    {
+        var since = DayAgo;
+        var approved = directory.Posts.Published.Select(all => all.TakeWhile(p => p.Published > since).Where(p => p.Approval is not null));
+        return
+        [
+            .. directory.Known.ActiveSince(since).Union(approved.Select(p => directory.Known.ListedEntryOf(p.Topic)).OfType<TopicEntry>()),
+        ];
+    }
 
     private async Task<(HashSet<Guid> People, HashSet<Guid> Topics)> OfRowsAsync(List<RowChange> rows, CancellationToken cancel)
     {
@@ -118,7 +129,7 @@ public sealed class CallbackTriggers(
             SELECT s.id FROM ({Subscribers}) s WHERE EXISTS (SELECT 1 FROM mention WHERE account_id = s.id AND id > @since)
             UNION SELECT account_id FROM mention WHERE id > @since AND named LIKE '{Mentions.OfGroup}%'
             """;
-        var active = directory.Known.ActiveSince(since);
+        var active = ActiveTopics();
         return (
             [.. IdsOf(connection, people, new { since = Ids.Bytes(since) }), .. active.Select(topic => topic.Author)],
             [.. active.Where(topic => topic.People is not null).Select(topic => topic.Id)]

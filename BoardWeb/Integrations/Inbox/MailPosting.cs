@@ -20,6 +20,7 @@ public sealed class MailPosting(
     ReplyPlaces places,
     OwnWords words,
     AttachedFiles files,
+    MailedReading reading,
     TimeProvider time
 )
 {
@@ -55,11 +56,13 @@ public sealed class MailPosting(
         // Before files are saved. Posting checks it again.
         if (TopicRules.ClosedReason(topic, await channels.FindAsync(topic.Channel, user, cancel), user) is { } closed)
             return InboxAnswers.Refusal(mail, MailResult.NotAllowed, closed);
+        // Before the reply: an email that has its post is not handled again after an error.
+        await reading.MarkAsync(Identity.AccountOf(user)!.Value, topic, place.Post.Id, cancel);
         return await SaveAsync(
             mail,
             user,
             (place.Post, topic),
-            (_, body) => posting.ReplyAsync(user, topic.Id, body, place.Post.Id, KeyOf(mail), cancel),
+            (_, body) => posting.ReplyAsync(user, topic.Id, body, place.Post.Id, KeyOf(mail), cancel, marksRead: false),
             cancel
         );
 

@@ -1,10 +1,12 @@
 using System.Globalization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.Node.Tables;
 using MimeKit;
 
 namespace Connect.BoardWeb.Integrations.Mail;
@@ -12,6 +14,8 @@ namespace Connect.BoardWeb.Integrations.Mail;
 /// <summary>Finds what a person has not seen yet, and makes their digest of it.</summary>
 public sealed class DigestComposer(
     NotificationReader notifications,
+    ReaderTopics marks,
+    RowDates dates,
     PostReader posts,
     CallbackLog callbacks,
     ClosedBoard closed,
@@ -40,7 +44,8 @@ public sealed class DigestComposer(
             return null;
         var page = await notifications.PageAsync(reader, null, NotificationReader.PageSize, cancel, withGrouped: false);
         var news = page.Items.Where(i => i.IsNew);
-        var items = news.Where(i => sent is null || i.At > sent - Overlap).ToList();
+        var earlier = (await marks.OfAsync([(account.Id, CoreTables.Digests)], cancel)).Values.Single().Marks.Parts;
+        var items = news.Where(i => sent is null || i.At > sent - Overlap || (earlier.Length > 0 && IsLate(i))).ToList();
         if (items.Count > 0)
         {
             var mailed = await callbacks.OfAsync(account.Id, items.Min(i => i.At) - Overlap, cancel);
@@ -59,6 +64,12 @@ public sealed class DigestComposer(
             cancel
         );
         return new(account.Name, frequency, listed.ConvertAll(ItemOf), items.Count > MaxItems || page.Next is not null);
+
+        // It had not arrived when the earlier digests were sent.
+        bool IsLate(Notification item) =>
+            item.Kind == NotificationKind.Topic
+                ? item.Unseen.Any(post => !earlier.Any(digest => digest.Showed(post, dates)))
+                : !earlier.Any(digest => digest.Had(item.Origin, item.Id, dates));
 
         DigestItem ItemOf(Notification item) =>
             new(item.Text, UserText.OneLine(item.Title), item.Address, item.At)

@@ -1,8 +1,11 @@
 using System.Data.Common;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Mail;
@@ -31,6 +34,8 @@ public sealed class DigestSender(
     BoardDatabase database,
     WriteBatcher writes,
     AccountReader accounts,
+    ChangeFeed feed,
+    ArrivedRows arrived,
     DigestComposer mail,
     MailSender sender
 )
@@ -42,6 +47,8 @@ public sealed class DigestSender(
         if (await accounts.FindAsync(to.Account, cancel) is not { } account)
             return DigestResult.NoAccount;
         var last = await database.ReadAsync(c => LastSent(c, to.Account, period), cancel);
+        await feed.LatestAsync(cancel);
+        var coverage = arrived.Now();
         if (await mail.OfAsync(account, to.Frequency, last, cancel) is not { } digest)
             return DigestResult.Empty;
         using var message = await mail.MakeAsync(digest, to.Account, to.Address, period);
@@ -55,7 +62,15 @@ public sealed class DigestSender(
             MailOutcome.Refused => DigestOutcome.Refused,
             _ => DigestOutcome.Failed,
         };
-        await writes.WriteAsync(new(next => [new NewDigestSent(next(), to.Account, period, recorded)]));
+        await writes.WriteAsync(
+            new(next =>
+            {
+                var row = new NewDigestSent(next(), to.Account, period, recorded);
+                return outcome == MailOutcome.Sent
+                    ? [row, arrived.RowOf(next(), to.Account, CoreTables.Digests, coverage.To(row.Id))]
+                    : [row];
+            })
+        );
         return outcome == MailOutcome.NotSent ? DigestResult.ServerUnavailable : DigestResult.Done;
     }
 

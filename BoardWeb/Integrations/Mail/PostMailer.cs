@@ -1,11 +1,12 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.Node.Settings;
 using MimeKit;
 
 namespace Connect.BoardWeb.Integrations.Mail;
 
-/// <summary>Sends one post or notice as an email, in the current language. Mail programs show those of one topic as a thread.</summary>
+/// <summary>Sends posts or a notice as one email, in the current language. Mail programs show those of one topic as a thread.</summary>
 public sealed class PostMailer(
     MailComposer composer,
     MailSender sender,
@@ -43,7 +44,11 @@ public sealed class PostMailer(
     {
         var letter = new Letter($"{(call.IsFirst ? "" : "Re: ")}[{composer.BoardName}] {call.Title}", call.What)
         {
-            Items = [new LetterItem(call.Title, call.Address, null, call.Text.Length > 0 ? call.Text : null)],
+            Items =
+            [
+                new LetterItem(call.Title, call.Address, null, call is { Posts: [], Text.Length: > 0 } ? call.Text : null),
+                .. call.Posts.Select(post => new LetterItem(null, null, UserText.OneLine(post.Author), post.Text)),
+            ],
             Action = new LetterLink(call.IsNotice ? T["PostMail.OpenNotice"] : T["PostMail.Open"], call.Address),
         };
         return call.List is { } list

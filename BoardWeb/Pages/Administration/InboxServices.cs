@@ -10,6 +10,7 @@ internal static class InboxServices
     {
         services.AddSingleton<ExpectedReaders>().AddSingleton<OwnWords>();
         services.AddSingleton<Senders>().AddSingleton<MailThread>().AddSingleton<ChannelAddresses>().AddSingleton<TopicConfirmations>();
+        services.AddSingleton<MailedReading>();
         services.AddSingleton<ReplyPlaces>().AddSingleton<AttachedFiles>().AddSingleton<MailPosting>().AddSingleton<MailIntake>();
         services.AddSingleton<InboxAnswers>().AddSingleton<InboxRound>().AddHostedService<InboxReader>();
         services.AddSingleton<InboxHealth>().AddSingleton<IOpenWork, OpenMailbox>();

@@ -23,6 +23,7 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
         CoreTables.Mention,
         CoreTables.NoticeDate,
         CoreTables.ReadMark,
+        CoreTables.ReadCoverage,
         CoreTables.UnreadMark,
         CoreTables.Attention,
         CoreTables.MailChoice,

@@ -2,7 +2,6 @@ using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
-using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -22,23 +21,6 @@ public sealed record GroupedNotice(string Name, Table Table, string Counts, Func
         + "AND (m.author_id NOT IN @ignored OR r.id > m.id)))";
 
     private string OfOthers => $"FROM {Table} r WHERE r.{Table.Owner} <> @me AND r.{Table.Owner} NOT IN @ignored AND {Counts}";
-
-    /// <summary>True if the author of a post has not seen its notification yet. So it needs no further one.</summary>
-    public bool IsNew(DbConnection connection, RowDates dates, Guid author, Guid post) =>
-        connection.ExecuteScalar<int>(
-            $"""
-            SELECT COUNT(*) FROM mention m
-            WHERE m.post_id = @post AND m.account_id = @me AND m.kind = @Name AND {ValidId.Is("m.id")}
-              AND NOT {SeenNotifications.IsSeen(dates)}
-            """,
-            new
-            {
-                post = Ids.Bytes(post),
-                me = Ids.Bytes(author),
-                horizon = Ids.Bytes(dates.Horizon),
-                Name,
-            }
-        ) > 0;
 
     /// <summary>The number of other people and the latest one, for each of these posts that has any.</summary>
     internal IEnumerable<(GroupedNotice Kind, Guid Post, int People, Guid Latest)> Read(

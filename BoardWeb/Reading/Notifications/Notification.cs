@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 
@@ -97,6 +98,16 @@ public sealed record Notification(
 
     /// <summary>It is about new posts in a topic of the user's <see cref="Commitments"/>.</summary>
     public bool IsCommitted { get; init; }
+
+    /// <summary>That of its row. New posts in a topic have none.</summary>
+    public long Origin { get; init; }
+
+    /// <summary>Of the new posts in a topic, the one that was published last.</summary>
+    public Guid Newest { get; init; }
+
+    /// <summary>For emails: the new posts in a topic that the user has not seen in the list, and that do not notify them by themselves.
+    /// </summary>
+    public IReadOnlyList<PostEntry> Unseen { get; init; } = [];
 
     /// <summary>The author of the topic, if its first post is the only new one; else null.</summary>
     public string? StartedBy { get; init; }

@@ -44,9 +44,9 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
         if (!feed.IsInPage)
             feed.BeginPage(feed.LateStep);
         var me = Viewer.Of(user).Account!.Value;
-        var seen = reader.Known(me, me)?.Mark;
-        var (count, topics) = await notifications.CountWithTopicsAsync(user, default);
-        return new(count, topics, seen);
+        var seen = reader.Known(me, me)?.Marks;
+        var (count, oldest, topics) = await notifications.CountWithTopicsAsync(user, default);
+        return new(count, oldest, topics, seen);
     }
 
     /// <summary>The number if it needs no query; else null.</summary>
@@ -70,15 +70,16 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
         }
     }
 
+    /// <param name="Oldest">The date of the earliest new notification; null if there is none.</param>
     /// <param name="Topics">The topics and channels whose posts can change the number.</param>
-    /// <param name="Seen">The mark of the notifications before they were counted; null if it was not known.</param>
-    internal readonly record struct Counted(int Count, List<Guid> Topics, Guid? Seen)
+    /// <param name="Seen">The marks of the notifications before they were counted; null if they were not known.</param>
+    internal readonly record struct Counted(int Count, Guid? Oldest, List<Guid> Topics, MarkSet? Seen)
     {
         /// <summary>Reading other topics does not change the number.</summary>
         public long VersionOfMarks(Guid me, ReaderTopics reader, Versions versions)
         {
             var own = versions.Of(me, CoreTables.ReadMark);
-            if (Seen is null || reader.Known(me, me)?.Mark != Seen)
+            if (Seen is null || reader.Known(me, me)?.Marks != Seen)
                 return own;
             return Math.Min(own, versions.OfAny([.. Topics, .. Topics.Select(MovedMarks.SubjectOf)], CoreTables.ReadMark));
         }

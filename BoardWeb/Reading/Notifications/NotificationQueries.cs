@@ -6,7 +6,6 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
 using Connect.Node.Tables;
-using static Connect.BoardWeb.Reading.Notifications.SeenNotifications;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
@@ -27,6 +26,9 @@ internal sealed class NotificationQueries(
 
     /// <summary>Stands for the <see cref="RowDates.Of"/> of a row in a condition.</summary>
     public const string Date = "{date}";
+
+    /// <summary>Stands for the condition that the list of notifications has shown a row.</summary>
+    public const string Seen = "{seen}";
 
     private const string Columns = "id, node, text_id, post_id, topic_id, account_id, author_id, kind, named";
 
@@ -49,8 +51,8 @@ internal sealed class NotificationQueries(
         """;
 
     /// <summary>The <c>FROM</c> clause of new <see cref="AccountNotices"/>.</summary>
-    public static string NewOfAccount(RowDates dates) =>
-        $"FROM decision d WHERE {AccountNotices.IsMine} AND {dates.Sql("d.id")} > {SeenUpTo}";
+    public static string NewOfAccount(MarkSet seen, RowDates dates) =>
+        $"FROM decision d WHERE {AccountNotices.IsMine} AND NOT {seen.Sql("d", dates)}";
 
     /// <summary>The titles that the <c>@topics</c> had when the user first wrote there. Earlier and later titles can be meant for other
     /// readers. The title is NULL if the user's posts were only moved there.</summary>
@@ -182,12 +184,12 @@ internal sealed class NotificationQueries(
 
     private string Described(string rows, IEnumerable<GroupedNotice> kinds) =>
         $"""
-            SELECT m.id, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind,
+            SELECT m.id, m.node, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind,
               IF({IsNotice} OR m.kind = '{NotificationKind.Mention}' AND m.account_id <> @me, m.named, NULL) AS item,
               (m.kind = '{NotificationKind.Decision}' AND m.named = '{NewMention.Closing}' OR {IsNotice}) AS closing,
               (m.kind = '{NotificationKind.Decision}' OR ({IsNotice} OR m.author_id <> @me AND {Unmuted("m.topic_id")})
                 AND {IsOnlyOne(kinds)}) AS shown,
-              {IsSeen(dates)} AS seen
+              {SeenNotifications.IsSeen(scope.Seen, dates)} AS seen
             FROM ({rows}) m
             """;
 
@@ -213,22 +215,25 @@ internal sealed class NotificationQueries(
 
     /// <summary><see cref="AccountNotices"/>, with the columns and parameters of <see cref="Addressed"/>.</summary>
     public string OfAccount(string before, int limit) =>
-        UnionOf(dates.Parts("d.id").Select(part => OfAccount(Dated(before, part), part.Date, limit)));
+        UnionOf(dates.Parts("d.id").Select(part => OfAccount(Filled(before, "d", part), part.Date, limit)));
 
     private string OfAccount(string condition, string date, int limit) =>
         $"""
-            SELECT d.id, d.id AS text_id, d.subject_id AS post_id, d.subject_id AS topic_id, d.author_id,
-              '{NotificationKind.Account}' AS kind, NULL AS item, 1 AS closing, 1 AS shown, {dates.Sql("d.id")} <= {SeenUpTo} AS seen
+            SELECT d.id, d.node, d.id AS text_id, d.subject_id AS post_id, d.subject_id AS topic_id, d.author_id,
+              '{NotificationKind.Account}' AS kind, NULL AS item, 1 AS closing, 1 AS shown, {scope.Seen.Sql("d", dates)} AS seen
             FROM decision d WHERE {AccountNotices.IsMine} {condition} ORDER BY {date} DESC LIMIT {limit}
             """;
 
     /// <summary>Tables and conditions: the post <c>p</c> can be a new one in a followed topic, unless the user wrote it.</summary>
-    private static string Telling(PostSql posts) =>
-        $"""
+    private string Telling(PostSql posts)
+    {
+        var isRead = $"k.account_id = @me AND k.subject_id = {MovedMarks.SubjectOf("p.topic_id")} AND k.up_to >= p.id";
+        var uncovered = scope.HasCoverage ? $"AND NOT EXISTS (SELECT 1 FROM read_coverage k WHERE {isRead} AND k.is_behind = 0)" : "";
+        return $"""
             post p FORCE INDEX (by_topic) {posts.Joins} WHERE {posts.Condition} AND p.author_id NOT IN @ignored
-              AND (p.node <> {ImportedRow.Origin} OR NOT EXISTS (SELECT 1 FROM read_mark k WHERE k.account_id = @me
-                AND k.subject_id = {MovedMarks.SubjectOf("p.topic_id")} AND k.up_to >= p.id))
+              AND (p.node <> {ImportedRow.Origin} OR NOT EXISTS (SELECT 1 FROM read_mark k WHERE {isRead}) {uncovered})
             """;
+    }
 
     /// <summary>With <c>@ids</c>.</summary>
     public Dictionary<string, object?> Parameters(IEnumerable<Guid> ids)
@@ -287,12 +292,15 @@ internal sealed class NotificationQueries(
         string Of((string Date, string Which) part, string which) =>
             $"""
                 SELECT {Columns} FROM mention a FORCE INDEX (by_account)
-                WHERE {which} {Dated(condition, part)} AND {Counts} ORDER BY {part.Date} DESC LIMIT {limit}
+                WHERE {which} {Filled(condition, "a", part)} AND {Counts} ORDER BY {part.Date} DESC LIMIT {limit}
                 """;
     }
 
-    private static string Dated(string condition, (string Date, string Which) part) =>
-        $"{condition.Replace(Date, part.Date, StringComparison.Ordinal)} {part.Which}";
+    /// <param name="row">The alias of its table.</param>
+    private string Filled(string condition, string row, (string Date, string Which) part) =>
+        $"{condition} {part.Which}"
+            .Replace(Date, part.Date, StringComparison.Ordinal)
+            .Replace(Seen, scope.Seen.Sql(row, dates), StringComparison.Ordinal);
 
     private static string UnionOf(IEnumerable<string> queries) =>
         queries.ToList() is var all && all is [var only] ? only : string.Join(" UNION ALL ", all.Select(query => $"({query})"));

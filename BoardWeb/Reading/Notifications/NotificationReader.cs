@@ -18,10 +18,9 @@ namespace Connect.BoardWeb.Reading.Notifications;
 
 /// <summary>
 /// Reads the notifications of a user. They are computed from mentions, replies and notices (<c>mention</c>), followed topics and
-/// channels (<c>attention</c>) and read marks (<c>read_mark</c>). The user's own posts, deleted posts, muted places, ignored people and
-/// content that the user cannot see are left out. Decisions of moderators about the user's posts and topics (also <c>mention</c>) are
-/// included even if they hide them. Outside of the audience of a topic, only
-/// <see cref="NewMention.Closing"/> decisions are.
+/// channels (<c>attention</c>) and read marks (<see cref="MarkSet"/>). The user's own posts, deleted posts, muted places, ignored people
+/// and content that the user cannot see are left out. Decisions of moderators about the user's posts and topics (also <c>mention</c>) are
+/// included even if they hide them. Outside of the audience of a topic, only <see cref="NewMention.Closing"/> decisions are.
 /// </summary>
 public sealed class NotificationReader(
     IEnumerable<NoticeKind> notices,
@@ -30,6 +29,7 @@ public sealed class NotificationReader(
     BoardDatabase database,
     NotificationScopes scopes,
     TopicNews news,
+    SeenNotifications seen,
     Unread unread,
     TopicReader topics,
     PostReader posts,
@@ -95,15 +95,18 @@ public sealed class NotificationReader(
     };
 
     /// <summary>True if the user has not seen all of their notices of <see cref="AccountNotices.IsForOwner"/>.</summary>
-    public Task<bool> HasNewOfAccountAsync(ClaimsPrincipal user, CancellationToken cancel) =>
-        database.ReadAsync(
-            c =>
-                c.ExecuteScalar<bool>(
-                    $"SELECT EXISTS (SELECT 1 {NotificationQueries.NewOfAccount(dates)} AND {AccountNotices.IsForOwner})",
-                    new { me = Ids.Bytes(Identity.AccountOf(user)!.Value), horizon = Ids.Bytes(dates.Horizon) }
-                ),
+    public async Task<bool> HasNewOfAccountAsync(ClaimsPrincipal user, CancellationToken cancel)
+    {
+        await directory.CurrentAsync(cancel);
+        var me = Identity.AccountOf(user)!.Value;
+        var rows = NotificationQueries.NewOfAccount(await scopes.SeenAsync(me, cancel), dates);
+        var values = new { me = Ids.Bytes(me), horizon = Ids.Bytes(dates.Horizon) };
+        var found = await database.ReadAsync(
+            c => c.QueryOnce<long>($"SELECT 1 {rows} AND {AccountNotices.IsForOwner} LIMIT 1", values),
             cancel
         );
+        return found.Count > 0;
+    }
 
     /// <summary>The number of new notifications, at most <see cref="NotificationQueries.MaxNew"/>.</summary>
     public async Task<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel)
@@ -112,8 +115,9 @@ public sealed class NotificationReader(
         return (await CountWithTopicsAsync(user, cancel)).Count;
     }
 
-    /// <summary>As <see cref="CountAsync"/> at the feed's last step, and the topics and channels whose posts can change it.</summary>
-    internal async Task<(int Count, List<Guid> Topics)> CountWithTopicsAsync(ClaimsPrincipal user, CancellationToken cancel)
+    /// <summary>As <see cref="CountAsync"/> at the feed's last step, with the date of the earliest one, and the topics and channels
+    /// whose posts can change the number.</summary>
+    internal async Task<(int Count, Guid? Oldest, List<Guid> Topics)> CountWithTopicsAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
         var since = versions.Now;
         var scope = await scopes.OfAsync(Viewer.Of(user), cancel);
@@ -121,13 +125,14 @@ public sealed class NotificationReader(
         var (unseen, watched) = await UnseenAsync(scope, sql, since, cancel);
         var sources = unseen.Sources.Union(watched.Select(w => Ids.Of(w.Topic))).Union(scope.Conversations).Union(scope.Watched).ToList();
         var found = unseen.New.ToList();
-        found.AddRange((await news.FindAsync(scope, sql, watched, cancel)).Where(n => !n.IsSeen).Select(n => (n.Topic, false, false)));
+        var followed = await news.FindAsync(scope, sql, watched, isForMail: false, cancel);
+        found.AddRange(followed.Where(n => !n.IsSeen).Select(n => (n.Id, n.Topic, false, false)));
         if (found.Count == 0)
-            return (0, sources);
+            return (0, null, sources);
         var table = await directory.CurrentAsync(cancel);
         var silent = await scopes.SilentAsync(scope, found.Select(f => f.Topic), cancel);
-        var count = found.Count(f => (f.IsClosing || table.IsOpenTo(scope.Viewer, f.Topic)) && (f.Always || !silent.Contains(f.Topic)));
-        return (Math.Min(count, NotificationQueries.MaxNew), sources);
+        var counted = found.FindAll(f => (f.IsClosing || table.IsOpenTo(scope.Viewer, f.Topic)) && (f.Always || !silent.Contains(f.Topic)));
+        return (Math.Min(counted.Count, NotificationQueries.MaxNew), counted.Min(f => (Guid?)dates.Of(f.Id)), sources);
     }
 
     /// <summary>Reads a page of at most <paramref name="limit"/> notifications.</summary>
@@ -236,9 +241,11 @@ public sealed class NotificationReader(
                     new(found.Id, found.Kind, topic.Id, topic.Title, found.Post, null, found.Posts, !found.Seen)
                     {
                         IsPrivate = topic.IsConversation,
+                        Newest = found.News!.Post.Id,
+                        Unseen = key.WithGrouped ? [] : found.News.Unseen,
                         IsOwnTopic = topic.AuthorId == Identity.AccountOf(user),
                         IsCommitted = scope.CommittedSince(topic.Id) is { } since && dates.Of(found.Id) > dates.Of(since),
-                        StartedBy = found.Posts == 1 && found.Mark < topic.Id && found.By == topic.AuthorId ? topic.Author : null,
+                        StartedBy = found.Posts == 1 && found.News.Mark < topic.Id && found.By == topic.AuthorId ? topic.Author : null,
                         Face = quoted is null ? null : (quoted.AuthorId, quoted.Author),
                         Excerpt = excerpt,
                     }
@@ -279,7 +286,8 @@ public sealed class NotificationReader(
                 );
             }
         }
-        return new(new(items, next, latest), sources);
+        var origins = page.ToLookup(p => p.Id, p => p.Origin);
+        return new(new(items.ConvertAll(item => item with { Origin = origins[item.Id].First() }), next, latest), sources);
 
         static bool IsByOther(Candidate one) => one.Kind == NotificationKind.Conversation || CoauthorMark.IsOn(one.Text);
 
@@ -315,20 +323,20 @@ public sealed class NotificationReader(
         CancellationToken cancel
     )
     {
-        var seen = await news.SeenUpToAsync(scope.Viewer.Account!.Value, cancel);
         // The topics of followed channels change with each of their posts.
         var isSteady = scope.InChannels.Count == 0;
-        if (_unseen.TryGet(scope.Viewer, out var known) && known.Seen == seen)
+        if (_unseen.TryGet(scope.Viewer, out var known) && known.Seen == scope.Seen)
             return isSteady && known.Watched is { } same && known.Conversations.SequenceEqual(scope.Conversations)
                 ? (known, same)
                 : (known, await database.ReadAsync(c => c.QueryOnce<(byte[], byte[]?)>(sql.Watched, sql.Parameters()), cancel));
-        var filter = new MentionFilter($"AND {NotificationQueries.Date} > @bound", seen, NotificationQueries.MaxNew);
+        const string IsUnseen = $"AND {NotificationQueries.Date} > @bound AND NOT {NotificationQueries.Seen}";
+        var filter = new MentionFilter(IsUnseen, scope.Seen.Settled, NotificationQueries.MaxNew);
         var ofAccount = sql.OfAccount(filter.Condition, filter.Limit);
         var rows = await database.ReadAsync(c => Read(c, sql, scope.Viewer, filter, ofAccount), cancel);
-        var found = rows.Addressed.Where(r => r.Shown && !r.Seen);
+        var found = (await WithMarksAsync(scope, rows.Addressed, cancel)).Where(r => r.Shown && !r.Seen);
         var unseen = new Unseen(
-            seen,
-            [.. found.Select(r => (r.Topic, r.IsClosing, r.IsClosing || r.Kind == NotificationKind.Decision))],
+            scope.Seen,
+            [.. found.Select(r => (r.Id, r.Topic, r.IsClosing, r.IsClosing || r.Kind == NotificationKind.Decision))],
             [.. rows.Sources.Union(rows.Addressed.Select(r => r.Topic))],
             scope.Conversations,
             isSteady ? rows.Watched : null
@@ -353,15 +361,17 @@ public sealed class NotificationReader(
             cancel
         );
         var sources = addressedIn.Concat(watched.Select(w => Ids.Of(w.Topic))).Concat(addressed.Select(a => a.Topic));
-        var followed = (await news.FindAsync(scope, sql, watched, cancel)).ToDictionary(n => n.Topic);
-        var found = followed
-            .Values.Select(n => new Candidate(n.Id, NotificationKind.Topic, n.Topic, n.Id, Guid.Empty, n.Author, n.Mark, 1, true, n.IsSeen))
-            .Concat(addressed)
+        var found = (await news.FindAsync(scope, sql, watched, isForMail: !key.WithGrouped, cancel))
+            .Select(n => new Candidate(n.Id, NotificationKind.Topic, n.Topic, n.Post.Id, Guid.Empty, n.Post.Author, 1, true, n.IsSeen)
+            {
+                News = n,
+            })
+            .Concat(await WithMarksAsync(scope, addressed, cancel))
             .Where(f => after is null || dates.Of(f.Id) < after)
             .OrderByDescending(f => dates.Of(f.Id))
             .ToList();
         var page = found.Take(limit).Where(f => f.Shown).ToList();
-        var counted = page.Where(f => f.Kind == NotificationKind.Topic).Select(f => followed[f.Topic]).ToList();
+        var counted = page.Select(f => f.News).OfType<NewestPost>().ToList();
         // Staff notes are news for moderators, although they are never unread.
         var counts =
             scope.Viewer.May(Right.ReadStaffNotes) && counted.Count > 0
@@ -376,13 +386,26 @@ public sealed class NotificationReader(
 
         // A post that only repeats an earlier one is not counted.
         Candidate WithCount(Candidate one) =>
-            one.Kind == NotificationKind.Topic && counts.TryGetValue(one.Topic, out var some)
+            one.News is { } newest && counts.GetValueOrDefault(one.Topic).With(newest.Missed) is { Count: > 0 } some
                 ? one with
                 {
                     Post = some.First,
                     Posts = some.Count,
                 }
                 : one;
+    }
+
+    /// <summary>Those whose texts the user has read in their topics are seen too.</summary>
+    private async ValueTask<List<Candidate>> WithMarksAsync(NotificationScope scope, List<Candidate> rows, CancellationToken cancel)
+    {
+        if (!rows.Exists(IsOpen))
+            return rows;
+        var isCovered = await seen.InTopicsAsync(scope.Viewer.Account!.Value, rows.Where(IsOpen).Select(row => row.Topic), cancel);
+        return rows.ConvertAll(row =>
+            IsOpen(row) && isCovered(new(row.Id, row.Origin, row.Topic, row.Kind), row.Text) ? row with { Seen = true } : row
+        );
+
+        static bool IsOpen(Candidate row) => row is { Seen: false, Kind: not (NotificationKind.Decision or NotificationKind.Account) };
     }
 
     /// <summary>Finds the latest rows without the rules of access, and applies only the rules that they need. Mostly all are visible. The
@@ -447,27 +470,29 @@ public sealed class NotificationReader(
                 Ids.Of((byte[])r.post_id),
                 Ids.Of((byte[])r.text_id),
                 Ids.Of((byte[])r.author_id),
-                Guid.Empty,
                 1,
                 Convert.ToBoolean(r.shown),
                 Convert.ToBoolean(r.seen),
                 Convert.ToBoolean(r.closing),
                 (string?)r.item is { Length: > 0 } item ? item : null
-            ))
+            )
+            {
+                Origin = Convert.ToInt64(r.node),
+            })
             .ToList();
 
     /// <param name="Condition">A further condition, or an empty string. It can use <c>@bound</c>.</param>
     /// <param name="Spare">The number of earlier rows that are read too. They can be in the result.</param>
     private readonly record struct MentionFilter(string Condition, Guid Bound, int Limit, int Spare = 0);
 
-    /// <param name="Seen">The user had seen all rows up to this id.</param>
+    /// <param name="Seen">The marks of the user's list at that time.</param>
     /// <param name="New">For each new notification: whether the user need not belong to the audience of its topic, and whether it counts
     /// also in a muted place.</param>
     /// <param name="Sources">The topics whose posts can change it.</param>
     /// <param name="Watched">For these conversations; null if it had topics of followed channels.</param>
     private sealed record Unseen(
-        Guid Seen,
-        List<(Guid Topic, bool IsClosing, bool Always)> New,
+        MarkSet Seen,
+        List<(Guid Id, Guid Topic, bool IsClosing, bool Always)> New,
         List<Guid> Sources,
         List<Guid> Conversations,
         List<(byte[] Topic, byte[]? Since)>? Watched
@@ -487,11 +512,16 @@ public sealed class NotificationReader(
         Guid Post,
         Guid Text,
         Guid By,
-        Guid Mark,
         int Posts,
         bool Shown,
         bool Seen,
         bool IsClosing = false,
         string? Item = null
-    );
+    )
+    {
+        public long Origin { get; init; }
+
+        /// <summary>Null unless it is about new posts in a topic.</summary>
+        public NewestPost? News { get; init; }
+    }
 }

@@ -4,10 +4,15 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
+/// <summary>A mark that covers all earlier posts, also those that arrive later.</summary>
 /// <param name="Subject">A topic, a channel, or the account itself for its notifications.</param>
 /// <param name="UpTo">The last post or notification that was shown.</param>
 public sealed record NewReadMark(Guid Id, Guid Account, Guid Subject, Guid UpTo)
     : NewRow(Id, CoreTables.ReadMark, [Account, Subject, UpTo]);
+
+/// <summary>A mark that covers only what its node could show. <see cref="ArrivedRows.RowOf"/> makes it.</summary>
+public sealed record NewReadCoverage(Guid Id, Guid Account, Guid Subject, Coverage Coverage, bool IsBehind)
+    : NewRow(Id, CoreTables.ReadCoverage, [Account, Subject, Coverage.UpTo, Coverage.WithHeld, IsBehind, Coverage.Bytes]);
 
 /// <param name="Topic">A topic, or a channel for its topics that have no level of their own.</param>
 /// <param name="Level">One of <see cref="NotificationLevel.All"/>, or <see cref="NotificationLevel.Joined"/>.</param>

@@ -28,9 +28,22 @@ internal sealed record NotificationScope(
     /// <inheritdoc cref="Commitments.OfAsync"/>
     public required IReadOnlyDictionary<Guid, Guid?> Committed { get; init; }
 
+    /// <summary>The marks of their list of notifications.</summary>
+    public required MarkSet Seen { get; init; }
+
+    /// <summary>For the topics of <see cref="InChannels"/> whose channel they have marked as read.</summary>
+    public required IReadOnlyDictionary<Guid, FollowedChannel> ChannelMarks { get; init; }
+
+    /// <summary>False while the server lacks <see cref="CoreTables.ReadCoverage"/>.</summary>
+    public required bool HasCoverage { get; init; }
+
     /// <summary>Null unless they follow the topic because they have committed to it.</summary>
     public Guid? CommittedSince(Guid topic) => Committed.GetValueOrDefault(topic);
 }
+
+/// <param name="Since">The date from which the reader follows the topic, through its channel or in another way.</param>
+/// <param name="Marks">Those of the channel.</param>
+internal sealed record FollowedChannel(Guid Since, MarkSet Marks);
 
 /// <summary>Finds the <see cref="NotificationScope"/> in memory, as of the feed's last step.</summary>
 public sealed class NotificationScopes(
@@ -42,6 +55,7 @@ public sealed class NotificationScopes(
     Inbox inbox,
     IEnumerable<IFollowedTopics> followed,
     Commitments commitments,
+    ChangeFeed feed,
     Versions versions,
     RowDates dates
 )
@@ -104,25 +118,34 @@ public sealed class NotificationScopes(
             from channel in channels.Followed
             from place in table.Pinned(channel.Key, viewer, MaxInChannels).Concat(table.Recent(channel.Key, viewer, null, MaxInChannels))
             select (Place: place, Channel: channel.Key, Since: channel.Value);
-        var active =
+        var candidates =
             from topic in ofChannels.Concat(ofTopics)
-            let since = new[] { dates.Of(topic.Since), marks[(me, topic.Channel)].Mark }.Max()
-            where topic.Place.Latest > since
+            let channel = new FollowedChannel(dates.Of(topic.Since), marks[(me, topic.Channel)].Marks)
+            let since = Ids.Highest(channel.Since, channel.Marks.UpTo)
+            where topic.Place.Latest > since || HasLatePosts(topic.Place.Topic, me, channel)
             orderby topic.Place.Latest descending, since
-            select (Since: since, topic.Place.Topic);
+            select (Since: since, topic.Place.Topic, Channel: channel);
+        var active = candidates.DistinctBy(t => t.Topic).Take(MaxInChannels).ToList();
         return new(
             viewer,
             await ignoring.OfAsync(me, cancel),
             channels,
             (await inbox.LatestAsync(viewer, null, Unread.MaxConversations, cancel)).ConvertAll(c => c.Topic),
-            [.. active.DistinctBy(t => t.Topic).Take(MaxInChannels).GroupBy(t => t.Since, t => t.Topic).Select(g => (g.Key, g.ToList()))]
+            [.. active.GroupBy(t => t.Since, t => t.Topic).Select(g => (g.Key, g.ToList()))]
         )
         {
             Watched = watched,
             Groups = GroupsOf(viewer),
             Committed = committed,
+            Seen = await SeenAsync(me, cancel),
+            ChannelMarks = active.Where(t => t.Channel.Marks.UpTo != Guid.Empty).ToDictionary(t => t.Topic, t => t.Channel),
+            HasCoverage = feed.Has(CoreTables.ReadCoverage),
         };
     }
+
+    /// <inheritdoc cref="NotificationScope.Seen"/>
+    internal async ValueTask<MarkSet> SeenAsync(Guid account, CancellationToken cancel) =>
+        (await reader.OfReaderAsync(account, [account], cancel))(account).Marks;
 
     /// <summary>Those of these topics that a muted channel or an ignored person keeps away from the reader.</summary>
     internal async Task<HashSet<Guid>> SilentAsync(NotificationScope scope, IEnumerable<Guid> topics, CancellationToken cancel)
@@ -134,6 +157,11 @@ public sealed class NotificationScopes(
             .. await inbox.UnwantedAsync(scope.Viewer, channels.Where(t => t.Value == Conversations.Channel).Select(t => t.Key), cancel),
         ];
     }
+
+    private bool HasLatePosts(Guid topic, Guid me, FollowedChannel channel) =>
+        directory
+            .Posts.Published.Uncovered(topic, me, channel.Marks.UpTo, p => p.Published <= channel.Since || channel.Marks.Covers(p, dates))
+            .Count > 0;
 
     /// <summary>Not those that the reader cannot see, because a notification would tell them that they are in it.</summary>
     private List<(Group Group, Guid Since)> GroupsOf(Viewer viewer) =>

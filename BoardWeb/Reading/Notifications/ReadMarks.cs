@@ -15,12 +15,14 @@ namespace Connect.BoardWeb.Reading.Notifications;
 public sealed record MarkDelay(TimeSpan Value);
 
 /// <summary>
-/// Stores how far users have read. Each progress is a row, and the highest <c>up_to</c> for a user and subject is valid, also after a
-/// partition. Pages do not wait until their marks are saved (<see cref="UnsavedMarks"/>). If saving fails, they are dropped, and the
-/// next page view sets them again.
+/// Stores how far users have read. Each progress is a row with its <see cref="Coverage"/>, and all rows of a user and subject count
+/// together, also after a partition. Pages do not wait until their marks are saved (<see cref="UnsavedMarks"/>). If saving fails, they are
+/// dropped, and the next page view sets them again.
 /// </summary>
 public sealed class ReadMarks(
     ReaderTopics reader,
+    MarkProgress progress,
+    ArrivedRows arrived,
     UnreadMarkWriter unreadAgain,
     AccountCache accounts,
     MarkDelay delay,
@@ -42,14 +44,13 @@ public sealed class ReadMarks(
     private readonly WakeSignal _wake = new();
 
     /// <summary>Notes a read mark for the next batch, and returns immediately.</summary>
-    /// <param name="subject">A topic, a channel, or the account itself for its notifications.</param>
-    public void Add(Guid account, Guid subject, Guid upTo)
+    public void Add(Guid account, Guid topic, Guid upTo)
     {
-        upTo = reader.MarkAt(subject, upTo);
-        if (reader.HasRead(account, subject, upTo))
+        var mark = MarkOf(account, topic, upTo);
+        if (reader.Known(account, topic) is { } saved && !progress.IsInTopic(mark, saved.Marks.With(reader.Unsaved.Of(account, topic))))
             return;
         // Without the loop, pages would count a mark that is never saved.
-        if (ExecuteTask is { IsCompleted: false } && reader.Unsaved.TryAdd(new(account, subject, upTo)))
+        if (ExecuteTask is { IsCompleted: false } && reader.Unsaved.TryAdd(mark))
             _wake.Wake();
         else
             metrics.ReadMarksDropped.Inc();
@@ -71,8 +72,13 @@ public sealed class ReadMarks(
     }
 
     /// <summary>As <see cref="Add"/>, but waits until the mark is saved or dropped.</summary>
+    /// <param name="subject">A topic, a channel, or the account itself for its notifications.</param>
     public Task AddAsync(Guid account, Guid subject, Guid upTo, CancellationToken cancel) =>
-        SaveAsync([new(account, subject, upTo)], cancel);
+        SaveAsync([MarkOf(account, subject, upTo)], cancel);
+
+    /// <summary>The same for what the node had at an earlier moment.</summary>
+    public Task AddAsync(Guid account, Guid subject, Coverage coverage, CancellationToken cancel) =>
+        SaveAsync([new(account, subject, coverage)], cancel);
 
     /// <summary>Saves a read mark, unless the user has already read this far.</summary>
     public Task<WriteResult> MarkAsync(Guid account, Guid subject, Guid upTo, CancellationToken cancel) =>
@@ -95,11 +101,10 @@ public sealed class ReadMarks(
         };
 
     /// <summary>Saves or drops all marks that <see cref="Add"/> has got so far.</summary>
-    /// <param name="account">Only the marks of this reader, for a page that finds them with SQL.</param>
-    public async Task SaveWaitingAsync(Guid? account = null)
+    public async Task SaveWaitingAsync()
     {
         using var acting = Actor.OfJob("read marks").Begin();
-        foreach (var marks in reader.Unsaved.Waiting(account).Chunk(MaxBatch))
+        foreach (var marks in reader.Unsaved.Waiting().Chunk(MaxBatch))
         {
             feed.BeginPage(); // its parts share one step
             var isSaved = await SaveAsync(marks, CancellationToken.None);
@@ -165,21 +170,29 @@ public sealed class ReadMarks(
     /// <returns>The result of the last write.</returns>
     private async Task<WriteResult> MarkAllAsync(Guid account, Guid[] subjects, Guid upTo, CancellationToken cancel)
     {
-        var result = await MarkAsync([.. subjects.Select(subject => new ReadMark(account, subject, upTo))], cancel);
+        await feed.CurrentAsync(cancel);
+        var result = await MarkAsync([.. subjects.Select(subject => MarkOf(account, subject, upTo))], cancel);
         return await unreadAgain.ReadOnAsync(account, subjects, upTo, cancel) ?? result;
     }
 
-    private async Task<WriteResult> MarkAsync(IReadOnlyCollection<ReadMark> marks, CancellationToken cancel) =>
-        await ForwardAsync(marks, cancel) is [_, ..] forward ? await WriteAsync(forward) : WriteResult.Unchanged;
+    /// <summary>Held posts cause no notifications, so the list of these shows them to nobody.</summary>
+    private ReadMark MarkOf(Guid account, Guid subject, Guid upTo) =>
+        new(account, subject, (subject == account ? arrived.Now() : arrived.ShownIn(subject)).To(reader.MarkAt(subject, upTo)));
 
-    /// <summary>The marks that are higher than the saved ones.</summary>
-    private async Task<List<ReadMark>> ForwardAsync(IReadOnlyCollection<ReadMark> marks, CancellationToken cancel)
+    /// <summary>Saves those that cover more than the saved ones. The caller has made the feed current.</summary>
+    private async Task<WriteResult> MarkAsync(IReadOnlyCollection<ReadMark> marks, CancellationToken cancel)
     {
-        await feed.CurrentAsync(cancel);
         var saved = await reader.OfAsync(marks.Select(m => m.Key), cancel);
-        return [.. marks.Select(m => m with { UpTo = reader.MarkAt(m.Subject, m.UpTo) }).Where(m => m.UpTo > saved[m.Key].Mark)];
-    }
+        var wanted = (await progress.AmongAsync(marks, mark => saved[mark.Key].Marks, cancel)).ConvertAll(m =>
+            (Mark: m, Behind: IsBehind(m))
+        );
+        if (wanted.Count == 0)
+            return WriteResult.Unchanged;
+        return await writes.WriteAsync(
+            new(next => [.. wanted.Select(w => arrived.RowOf(next(), w.Mark.Account, w.Mark.Subject, w.Mark.Coverage, w.Behind))])
+        );
 
-    private Task<WriteResult> WriteAsync(List<ReadMark> marks) =>
-        writes.WriteAsync(new(next => [.. marks.Select(m => new NewReadMark(next(), m.Account, m.Subject, m.UpTo))]));
+        bool IsBehind(ReadMark mark) =>
+            mark.Coverage.UpTo < Ids.Highest(saved[mark.Key].Mark, reader.Unsaved.Of(mark.Account, mark.Subject).UpTo);
+    }
 }

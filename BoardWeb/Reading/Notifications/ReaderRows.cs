@@ -1,10 +1,10 @@
 namespace Connect.BoardWeb.Reading.Notifications;
 
-/// <summary>All marks and levels of one reader. The highest mark counts, so new ones can be added in any order, also twice, and while the
-/// stored ones are being read. Thread-safe.</summary>
+/// <summary>All marks and levels of one reader. New marks can be added in any order, also twice, and while the stored ones are being read.
+/// Thread-safe.</summary>
 internal sealed class ReaderRows
 {
-    private readonly Dictionary<Guid, (Guid Mark, string? Level)> _subjects = [];
+    private readonly Dictionary<Guid, (MarkSet Marks, string? Level)> _subjects = [];
     private readonly Lock _gate = new();
     private volatile Task<bool>? _load;
 
@@ -22,12 +22,12 @@ internal sealed class ReaderRows
     }
 
     /// <param name="level">Null leaves it as it is.</param>
-    public void Add(Guid subject, Guid mark, string? level = null)
+    public void Add(Guid subject, MarkSet marks, string? level = null)
     {
         lock (_gate)
         {
             var known = _subjects.GetValueOrDefault(subject);
-            _subjects[subject] = (mark > known.Mark ? mark : known.Mark, level ?? known.Level);
+            _subjects[subject] = (known.Marks.With(marks), level ?? known.Level);
         }
     }
 
@@ -36,7 +36,8 @@ internal sealed class ReaderRows
         lock (_gate)
         {
             _subjects.TryGetValue(subject, out var own);
-            return new(own.Mark, _subjects.TryGetValue(MovedMarks.SubjectOf(subject), out var moved) ? moved.Mark : default, own.Level);
+            _subjects.TryGetValue(MovedMarks.SubjectOf(subject), out var moved);
+            return new(own.Marks, moved.Marks, own.Level);
         }
     }
 }

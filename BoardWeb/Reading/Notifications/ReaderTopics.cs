@@ -24,11 +24,27 @@ public readonly record struct ReaderTopic(Guid Mark, string Level)
 
     /// <summary>Where they have stopped among the posts that are older than their account; null if they are not there.</summary>
     public Guid? StoppedAt { get; init; }
+
+    /// <summary>The posts of others that the marks have passed before they could be shown, in any order; null if there are none.</summary>
+    public IReadOnlyList<PostEntry>? Missed { get; init; }
+
+    /// <summary>True if the post is not among those after the marks.</summary>
+    internal static bool HasPassed(PostEntry post, Guid mark, Guid movedMark, RowDates dates) =>
+        dates.Of(post.Id) <= mark || (post.Origin == ImportedRow.Origin && post.Id <= movedMark);
 }
 
 /// <summary>The rows of a reader about one topic or channel.</summary>
+/// <param name="Moved">See <see cref="MovedMarks"/>.</param>
 /// <param name="Level">Null if there is no choice.</param>
-internal readonly record struct ReaderSubject(Guid Mark, Guid MovedMark, string? Level);
+internal readonly record struct ReaderSubject(MarkSet Marks, MarkSet Moved, string? Level)
+{
+    public Guid Mark => Marks.UpTo;
+
+    public Guid MovedMark => Moved.UpTo;
+
+    public bool Covers(PostEntry post, RowDates dates) =>
+        Marks.Covers(post, dates) || (post.Origin == ImportedRow.Origin && Moved.Covers(post, dates));
+}
 
 /// <summary>How far readers have read topics, and their notification levels. Most pages need no query for them.</summary>
 public sealed class ReaderTopics(
@@ -41,15 +57,16 @@ public sealed class ReaderTopics(
     TimeProvider time
 ) : IProjection
 {
-    /// <summary>The maximum number of pairs of a reader and a topic or channel, about 350 bytes each.</summary>
+    /// <summary>The maximum number of pairs of a reader and a topic or channel, about 500 bytes each.</summary>
     private const int MaxKnown = 100_000;
 
-    /// <summary>The marks and levels of a reader are read at once if they are not more. That takes a few milliseconds.</summary>
-    private const int MaxOfReader = 3000;
+    /// <summary>The marks and levels of a reader are read at once if they are not more: 3,000 topics, each read on three nodes. That
+    /// takes some milliseconds.</summary>
+    private const int MaxOfReader = 9000;
 
-    /// <summary>32 MiB: 4,000 readers with 100 subjects each, and the size of a subject.</summary>
-    private const int MaxBytes = 32 << 20,
-        SubjectBytes = 80;
+    /// <summary>96 MiB: 4,000 readers with 100 subjects each, and the size of a subject.</summary>
+    private const int MaxBytes = 96 << 20,
+        SubjectBytes = 240;
 
     private static readonly Table[] Tables = [CoreTables.ReadMark, CoreTables.Attention];
 
@@ -59,7 +76,7 @@ public sealed class ReaderTopics(
         rows.IsWhole == false ? 0 : feed.Versions.Of(account, CoreTables.Attention)
     )
     {
-        SizeOf = rows => SubjectBytes * (6 + rows.Count),
+        SizeOf = rows => SubjectBytes * (2 + rows.Count),
     };
 
     /// <summary>A row about a pair changes the versions of both its parts, so the lower one is enough.</summary>
@@ -85,15 +102,21 @@ public sealed class ReaderTopics(
 
     public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
-        foreach (var mark in changes.Where(change => change.Table == CoreTables.ReadMark))
-            AddMark(mark.IdIn("account_id"), mark.IdIn("subject_id"), mark.IdIn("up_to"));
+        foreach (var row in changes)
+            if (row.Table == CoreTables.ReadMark)
+                Add(row.IdIn("account_id"), row.IdIn("subject_id"), default(MarkSet).With(row.IdIn("up_to")));
+            else if (row.Table == CoreTables.ReadCoverage && Coverage.Parse(row.ValueIn("coverage")) is { } coverage)
+                Add(row.IdIn("account_id"), row.IdIn("subject_id"), coverage);
         return Task.CompletedTask;
     }
 
     public void AddOwn(IEnumerable<NewRow> rows)
     {
-        foreach (var mark in rows.OfType<NewReadMark>())
-            AddMark(mark.Account, mark.Subject, mark.UpTo);
+        foreach (var row in rows)
+            if (row is NewReadMark whole)
+                Add(whole.Account, whole.Subject, default(MarkSet).With(whole.UpTo));
+            else if (row is NewReadCoverage part)
+                Add(part.Account, part.Subject, part.Coverage);
     }
 
     public Task ResetAsync(CancellationToken cancel) => Task.CompletedTask;
@@ -108,7 +131,7 @@ public sealed class ReaderTopics(
         var again = await unreadAgain.OfAsync(account, cancel);
         for (var i = 0; i < states.Length && again.Count > 0; i++)
             if (again.TryGetValue(topics[i].Topic, out var mark))
-                states[i] = new(mark, states[i].Level);
+                states[i] = new(mark, states[i].Level) { Missed = PassedOf(states[i].Missed ?? [], mark, Guid.Empty) };
         if (!Array.Exists(states, state => state.Level == NotificationLevel.Mute))
             return states;
         // Muting the topic itself ends a commitment.
@@ -133,7 +156,7 @@ public sealed class ReaderTopics(
         var saved = await SavedAsync(account, subjects, cancel);
         return unsaved is null ? saved : subject => With(saved(subject), unsaved.GetValueOrDefault(subject));
 
-        static ReaderSubject With(ReaderSubject known, Guid mark) => mark > known.Mark ? known with { Mark = mark } : known;
+        static ReaderSubject With(ReaderSubject known, MarkSet marks) => known with { Marks = known.Marks.With(marks) };
     }
 
     /// <summary>The saved marks and levels of just these subjects, as of the feed's last step.</summary>
@@ -149,8 +172,17 @@ public sealed class ReaderTopics(
         return found;
     }
 
-    /// <summary>True if it is known without a query that the reader has read this far.</summary>
-    internal bool HasRead(Guid account, Guid subject, Guid upTo) => Known(account, subject)?.Mark >= upTo;
+    /// <summary>The saved marks of these readers about these subjects. Pairs without any are left out.</summary>
+    internal Dictionary<(Guid Account, Guid Subject), ReaderSubject> ReadMarks(
+        DbConnection connection,
+        List<Guid> accounts,
+        Guid[] subjects
+    )
+    {
+        return Fold(Query(connection, $"account_id IN ({ListOf(accounts)}) AND subject_id IN ({ListOf(subjects)})", "FALSE", ""));
+
+        static string ListOf(IEnumerable<Guid> ids) => string.Join(',', ids.Select(id => $"0x{id:N}"));
+    }
 
     /// <summary>The mark for a reader who has got to this row. One in the future would hide new posts, so it is never ahead.</summary>
     internal Guid MarkAt(Guid subject, Guid upTo)
@@ -174,11 +206,18 @@ public sealed class ReaderTopics(
         return subject => pairs[(account, subject)];
     }
 
-    private void AddMark(Guid account, Guid subject, Guid upTo)
+    /// <summary>Both tables count as <see cref="CoreTables.ReadMark"/> in the versions, so caches name only that one.</summary>
+    private void Add(Guid account, Guid subject, Coverage coverage)
     {
-        if (_whole.Last(account) is not { IsWhole: not false } rows || upTo > dates.Horizon)
+        Add(account, subject, default(MarkSet).With(coverage));
+        feed.Versions.Add(CoreTables.ReadMark, account, subject);
+    }
+
+    private void Add(Guid account, Guid subject, MarkSet mark)
+    {
+        if (_whole.Last(account) is not { IsWhole: not false } rows || mark.UpTo > dates.Horizon)
             return;
-        rows.Add(subject, upTo);
+        rows.Add(subject, mark);
         _whole.Resize(account);
     }
 
@@ -199,17 +238,21 @@ public sealed class ReaderTopics(
     {
         var (joined, ofAll) = (dates.Of(account), find(CoreTables.AllTopics).Mark);
         var states = new ReaderTopic[topics.Count];
-        ReaderSubject channel = default;
+        ReaderSubject channel = default,
+            topic = default;
+        var (floor, published) = (Later(joined, ofAll), directory.Posts.Published);
+        Func<PostEntry, bool> covers = post => post.Date <= floor || topic.Covers(post, dates) || channel.Marks.Covers(post, dates);
         for (var i = 0; i < states.Length; i++)
         {
             if (i == 0 || topics[i].Channel != topics[i - 1].Channel)
                 channel = WithLevelOfParent(topics[i].Channel);
-            var topic = find(topics[i].Topic);
+            topic = find(topics[i].Topic);
             var mark = Later(ofAll, Later(topic.Mark, channel.Mark));
             states[i] = new(Later(joined, mark), topic.Level ?? channel.Level ?? NotificationLevel.Normal)
             {
                 MovedMark = topic.MovedMark,
                 StoppedAt = topic.Mark != Guid.Empty && mark < joined ? mark : null,
+                Missed = PassedOf(published.Uncovered(topics[i].Topic, account, mark, covers), mark, topic.MovedMark),
             };
         }
         return states;
@@ -223,13 +266,23 @@ public sealed class ReaderTopics(
         static Guid Later(Guid one, Guid other) => one > other ? one : other;
     }
 
+    /// <summary>Null if there are none.</summary>
+    private List<PostEntry>? PassedOf(IReadOnlyList<PostEntry> posts, Guid mark, Guid movedMark)
+    {
+        List<PostEntry>? passed = null;
+        for (var i = 0; i < posts.Count; i++)
+            if (ReaderTopic.HasPassed(posts[i], mark, movedMark, dates))
+                (passed ??= []).Add(posts[i]);
+        return passed;
+    }
+
     private Dictionary<(Guid Account, Guid Subject), ReaderSubject> Read(DbConnection connection, List<(Guid Account, Guid Subject)> pairs)
     {
         var withMoved = pairs.Concat(pairs.Select(p => (p.Account, MovedMarks.SubjectOf(p.Subject))));
         var found = Fold(Query(connection, Which("subject_id", withMoved), Which("topic_id", pairs), ""));
         return pairs.ToDictionary(
             p => p,
-            p => found.GetValueOrDefault(p) with { MovedMark = found.GetValueOrDefault((p.Account, MovedMarks.SubjectOf(p.Subject))).Mark }
+            p => found.GetValueOrDefault(p) with { Moved = found.GetValueOrDefault((p.Account, MovedMarks.SubjectOf(p.Subject))).Marks }
         );
 
         static string Which(string subject, IEnumerable<(Guid Account, Guid Subject)> pairs) =>
@@ -248,33 +301,50 @@ public sealed class ReaderTopics(
         if (rows.Count > MaxOfReader)
             return false;
         foreach (var (pair, state) in Fold(rows))
-            whole.Add(pair.Subject, state.Mark, state.Level);
+            whole.Add(pair.Subject, state.Marks, state.Level);
         _whole.Resize(account);
         return true;
     }
 
-    /// <summary>The highest mark of each pair, which has no level, and its latest row for each level.</summary>
-    private List<(byte[], byte[], string?, byte[])> Query(DbConnection connection, string marks, string levels, string limit) =>
-        connection.QueryOnce<(byte[], byte[], string?, byte[])>(
-            $"""
-            (SELECT account_id, subject_id, NULL, MAX(up_to) FROM read_mark
-              WHERE ({marks}) AND up_to <= 0x{dates.Horizon:N} GROUP BY account_id, subject_id {limit})
+    /// <summary>The marks of each pair, which have no level, and its latest row for each level.</summary>
+    private List<(byte[], byte[], string?, byte[], byte[]?)> Query(DbConnection connection, string marks, string levels, string limit)
+    {
+        var counts = $"({marks}) AND up_to <= 0x{dates.Horizon:N}";
+        var sql = $"""
+            (SELECT account_id, subject_id, NULL, MAX(up_to), NULL FROM read_mark WHERE {counts} GROUP BY account_id, subject_id {limit})
             UNION ALL
-            (SELECT account_id, topic_id, level, {RowOrder.Latest("id")} FROM attention
+            (SELECT account_id, topic_id, level, {RowOrder.Latest("id")}, NULL FROM attention
               WHERE ({levels}) AND id <= {ValidId.LastSql} GROUP BY account_id, topic_id, level {limit})
-            """
-        );
+            """;
+        // A node gets more and more rows, so its highest mark includes its earlier ones.
+        if (feed.Has(CoreTables.ReadCoverage))
+            sql += $"""
+                 UNION ALL
+                (SELECT account_id, subject_id, NULL, up_to, coverage FROM (
+                    SELECT account_id, is_behind, subject_id, node, with_held, MAX(up_to) AS up_to FROM read_coverage
+                    WHERE {counts} AND is_behind = 0 GROUP BY account_id, is_behind, subject_id, node, with_held {limit}
+                  ) highest JOIN read_coverage USING (account_id, is_behind, subject_id, node, with_held, up_to))
+                UNION ALL
+                (SELECT account_id, subject_id, NULL, up_to, coverage FROM read_coverage WHERE {counts} AND is_behind = 1 {limit})
+                """;
+        return connection.QueryOnce<(byte[], byte[], string?, byte[], byte[]?)>(sql);
+    }
 
     private static Dictionary<(Guid Account, Guid Subject), ReaderSubject> Fold(
-        List<(byte[] Account, byte[] Subject, string? Level, byte[] Id)> rows
+        List<(byte[] Account, byte[] Subject, string? Level, byte[] Id, byte[]? Coverage)> rows
     )
     {
         var found = new Dictionary<(Guid Account, Guid Subject), ReaderSubject>();
-        foreach (var pair in rows.GroupBy(r => (Ids.Of(r.Account), Ids.Of(r.Subject)), r => (Id: Ids.Of(r.Id), r.Level)))
+        foreach (var pair in rows.GroupBy(r => (Ids.Of(r.Account), Ids.Of(r.Subject)), r => (Id: Ids.Of(r.Id), r.Level, r.Coverage)))
         {
             var levels = pair.Where(r => r.Level is not null).Select(r => (r.Id, r.Level!)).ToList();
-            var mark = pair.FirstOrDefault(r => r.Level is null).Id;
-            found[pair.Key] = new(mark, default, levels.Count > 0 ? NotificationLevel.Of(levels) : null);
+            MarkSet marks = default;
+            foreach (var (upTo, _, stored) in pair.Where(r => r.Level is null))
+                if (stored is null)
+                    marks = marks.With(upTo);
+                else if (Coverage.Parse(stored) is { } coverage)
+                    marks = marks.With(coverage);
+            found[pair.Key] = new(marks, default, levels.Count > 0 ? NotificationLevel.Of(levels) : null);
         }
         return found;
     }

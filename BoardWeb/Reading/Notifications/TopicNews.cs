@@ -7,14 +7,24 @@ using Connect.BoardWeb.Forum.Topics;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
-/// <summary>The newest post of a followed topic, which stands for all its unread ones.</summary>
+/// <summary>The unread post of a followed topic that was published last. It stands for all unread ones.</summary>
 /// <param name="Mark">Posts after it are new: the later of the read mark and of the time since which the reader follows.</param>
 /// <param name="MovedMark">See <see cref="MovedMarks"/>.</param>
-/// <param name="IsSeen">The reader has opened their notifications since.</param>
-internal sealed record NewestPost(Guid Id, Guid Topic, Guid Author, Guid Mark, Guid MovedMark, bool IsSeen);
+/// <param name="Missed">The posts that are new although the marks have passed them.</param>
+/// <param name="Unseen">Those that the reader's list of notifications has not shown. Only emails get all of them.</param>
+internal sealed record NewestPost(PostEntry Post, Guid Mark, Guid MovedMark, List<PostEntry> Missed, List<PostEntry> Unseen)
+{
+    /// <summary>The id of the notification.</summary>
+    public Guid Id => Post.Published == Post.Date ? Post.Id : Post.Approval!.Id;
 
-/// <summary>Finds the followed topics whose newest post by another user is unread. Not if it is a reply or mention, which has a
-/// notification of its own. Topics, marks and levels come from memory, except while the topics are read again after a repair.</summary>
+    public Guid Topic => Post.Topic;
+
+    public bool IsSeen => Unseen.Count == 0;
+}
+
+/// <summary>Finds the followed topics whose newest post by another user is unread, or that have late ones. Replies and mentions do not
+/// count, because they have notifications of their own. Topics, marks and levels come from memory, except while the topics are read again
+/// after a repair.</summary>
 public sealed class TopicNews(
     BoardDatabase database,
     ChangeFeed feed,
@@ -31,73 +41,137 @@ public sealed class TopicNews(
         && (row.Origin == ImportedRow.Origin || row.Id <= feed.Seen[row.Origin])
         && directory.Known.IsSeenBy(viewer, row.Topic);
 
-    /// <summary>The reader has seen their notifications up to this id.</summary>
-    internal async ValueTask<Guid> SeenUpToAsync(Guid account, CancellationToken cancel) =>
-        (await reader.OfReaderAsync(account, [account], cancel))(account).Mark;
-
     /// <param name="watched">The rows of <see cref="NotificationQueries.Watched"/>.</param>
+    /// <param name="isForMail">Finds each unseen post of the topics whose posts are all sent.</param>
     internal async Task<List<NewestPost>> FindAsync(
         NotificationScope scope,
         NotificationQueries sql,
         List<(byte[] Topic, byte[]? Since)> watched,
+        bool isForMail,
         CancellationToken cancel
     )
     {
         if (watched.Count == 0)
             return [];
-        var (me, table) = (scope.Viewer.Account!.Value, await directory.CurrentAsync(cancel));
+        await directory.CurrentAsync(cancel);
+        var followed = await FollowedAsync(scope, watched, cancel);
+        var newest = await NewestAsync(scope, sql, followed, cancel);
+        var found = new List<(Followed Topic, List<PostEntry> Posts)>();
+        foreach (var topic in followed)
+        {
+            var posts = topic.Entry is { HeldFor: null } ? LateIn(topic, scope, isForMail) : [];
+            if (newest.TryGetValue(topic.Id, out var last) && !posts.Exists(post => post.Id == last.Id))
+                posts.Add(last);
+            if (posts.Count > 0)
+                found.Add((topic, posts));
+        }
+        if (found.Count == 0)
+            return [];
+        var ids = found.SelectMany(each => LatestOf(each.Posts)).Select(post => post.Id);
+        var rows = await database.ReadAsync(c => c.QueryOnce<byte[]>(sql.Addressing, sql.Parameters(ids)), cancel);
+        var addressing = rows.Select(Ids.Of).ToHashSet();
+        return
+        [
+            .. from each in found
+            let plain = LatestOf(each.Posts).Where(post => !addressing.Contains(post.Id)).ToList()
+            where plain.Count > 0
+            select new NewestPost(
+                plain[0],
+                each.Topic.Mark,
+                each.Topic.State.MovedMark,
+                each.Posts.FindAll(post => ReaderTopic.HasPassed(post, each.Topic.Mark, each.Topic.State.MovedMark, dates)),
+                plain.FindAll(post => !scope.Seen.CoversNewsOf(post, dates))
+            ),
+        ];
+
+        static IEnumerable<PostEntry> LatestOf(List<PostEntry> posts) => posts.OrderByDescending(p => p.Published).Take(Unread.MaxCounted);
+    }
+
+    private async Task<List<Followed>> FollowedAsync(
+        NotificationScope scope,
+        List<(byte[] Topic, byte[]? Since)> watched,
+        CancellationToken cancel
+    )
+    {
+        var rows = watched.Where(w => w.Since is not null).Select(w => (Id: Ids.Of(w.Topic), Since: Ids.Of(w.Since!))).ToList();
+        var stateOf = await reader.OfReaderAsync(scope.Viewer.Account!.Value, rows.Select(row => row.Id), cancel);
+        var followed = new List<Followed>();
+        foreach (var (id, chosen) in rows.DistinctBy(row => row.Id))
+        {
+            var (state, committed) = (stateOf(id), scope.CommittedSince(id));
+            if (state.Level is NotificationLevel.Mute or NotificationLevel.Normal && committed is null)
+                continue;
+            var since = dates.Of(state.Level == NotificationLevel.Normal ? committed!.Value : chosen);
+            var ofChannel = state.Level is null ? scope.ChannelMarks.GetValueOrDefault(id) : default;
+            followed.Add(new(id, directory.Known.ShownEntryOf(scope.Viewer, id), state, since, ofChannel));
+        }
+        return followed;
+    }
+
+    /// <summary>For each topic, its newest post by another user, if that is after the reader's mark.</summary>
+    private async Task<Dictionary<Guid, PostEntry>> NewestAsync(
+        NotificationScope scope,
+        NotificationQueries sql,
+        List<Followed> followed,
+        CancellationToken cancel
+    )
+    {
+        var (me, found, searched) = (scope.Viewer.Account!.Value, new Dictionary<Guid, PostEntry>(), new Dictionary<Guid, Followed>());
         // The directory knows only the latest public post, and moderators are also told of staff notes.
         var usesDirectory = renewal.IsDone && !scope.Viewer.ModeratesAny;
-        var active = new Dictionary<Guid, (TopicEntry? Known, Guid Since)>();
-        foreach (var row in watched.Where(w => w.Since is not null))
+        foreach (var topic in followed)
         {
-            var (id, since) = (Ids.Of(row.Topic), dates.Of(Ids.Of(row.Since!)));
             if (!usesDirectory)
-                active.TryAdd(id, (null, since));
-            else if (table.ShownEntryOf(scope.Viewer, id) is { HeldFor: null, IsEmpty: false } entry && entry.Latest > since)
-                active.TryAdd(id, (entry, since));
-        }
-        if (active.Count == 0)
-            return [];
-        var stateOf = await reader.OfReaderAsync(me, active.Keys.Append(me), cancel);
-        var (found, searched) = (new List<NewestPost>(), new List<Guid>());
-        foreach (var (id, (known, _)) in active)
-        {
-            var state = stateOf(id);
-            var isFollowed =
-                state.Level is not (NotificationLevel.Mute or NotificationLevel.Normal) || scope.CommittedSince(id) is not null;
-            if (!isFollowed || state.Mark >= known?.Latest)
+                searched[topic.Id] = topic;
+            else if (topic.Entry is not { HeldFor: null, IsEmpty: false, Latest: { } latest } entry || latest <= topic.Mark)
                 continue;
-            // In the last three cases, an earlier post can be the newest one for this reader.
-            if (
-                known is not { Latest: { } latest }
-                || known.LatestAuthor == me
-                || scope.Ignored.Contains(known.LatestAuthor)
-                || state.MovedMark >= latest
-            )
-                searched.Add(id);
+            // In these cases, an earlier post can be the newest one for this reader.
+            else if (entry.LatestAuthor == me || scope.Ignored.Contains(entry.LatestAuthor) || topic.State.MovedMark >= latest)
+                searched[topic.Id] = topic;
             else
-                AddIfNew(id, dates.RowOf(latest), known.LatestAuthor);
+                AddIfNew(topic, dates.RowOf(latest), entry.LatestAuthor);
         }
-        if (searched.Count > 0)
-            foreach (var (topic, post, author) in await QueryAsync<(byte[], byte[], byte[])>(sql.Newest, searched))
-                AddIfNew(Ids.Of(topic), Ids.Of(post), Ids.Of(author));
-        if (found.Count == 0)
+        if (searched.Count == 0)
             return found;
-        var addressing = (await QueryAsync<byte[]>(sql.Addressing, found.Select(post => post.Id))).Select(Ids.Of).ToHashSet();
-        return found.FindAll(post => !addressing.Contains(post.Id));
+        var rows = await database.ReadAsync(c => c.QueryOnce<(byte[], byte[], byte[])>(sql.Newest, sql.Parameters(searched.Keys)), cancel);
+        foreach (var (topic, post, author) in rows)
+            AddIfNew(searched[Ids.Of(topic)], Ids.Of(post), Ids.Of(author));
+        return found;
 
-        void AddIfNew(Guid topic, Guid post, Guid author)
+        void AddIfNew(Followed topic, Guid post, Guid author)
         {
-            var (state, since, date) = (stateOf(topic), active[topic].Since, dates.Of(post));
-            if (state.Level == NotificationLevel.Normal && scope.CommittedSince(topic) is { } committed)
-                since = dates.Of(committed);
-            var mark = state.Mark > since ? state.Mark : since;
-            if (date > mark && author != me)
-                found.Add(new(post, topic, author, mark, state.MovedMark, date <= stateOf(me).Mark));
+            if (dates.Of(post) > topic.Mark && author != me)
+                found[topic.Id] = (directory.Posts.Published.Find(post) ?? new(post, topic.Id, author, IsLive: true, IsPublic: false)) with
+                {
+                    Date = dates.Of(post),
+                };
         }
+    }
 
-        Task<List<T>> QueryAsync<T>(string query, IEnumerable<Guid> ids) =>
-            database.ReadAsync(c => c.QueryOnce<T>(query, sql.Parameters(ids)), cancel);
+    /// <summary>The unread posts that were approved, or that a mark of the topic or of the notifications has passed.</summary>
+    private List<PostEntry> LateIn(Followed topic, NotificationScope scope, bool isForMail)
+    {
+        var (me, published) = (scope.Viewer.Account!.Value, directory.Posts.Published);
+        var sendsAll =
+            isForMail && (topic.Entry!.People is not null || topic.Entry.Author == me || scope.CommittedSince(topic.Id) is not null);
+        var unread = published.Uncovered(topic.Id, me, topic.Mark, IsRead);
+        var unseen = published.Uncovered(topic.Id, me, sendsAll ? Guid.AllBitsSet : scope.Seen.UpTo, IsReadOrSeen);
+        if (unread.Count + unseen.Count == 0)
+            return [];
+        return [.. unread.Union(unseen).Where(post => post.CanBeLate && !scope.Ignored.Contains(post.Author))];
+
+        bool IsRead(PostEntry post) =>
+            post.Published <= (topic.OfChannel?.Since ?? topic.Since)
+            || topic.State.Covers(post, dates)
+            || topic.OfChannel?.Marks.Covers(post, dates) == true;
+
+        bool IsReadOrSeen(PostEntry post) => IsRead(post) || scope.Seen.CoversNewsOf(post, dates);
+    }
+
+    /// <param name="Entry">Null if the directory does not show it to the reader.</param>
+    /// <param name="Since">Earlier posts are from before they followed it, or before the mark of <paramref name="OfChannel"/>.</param>
+    private sealed record Followed(Guid Id, TopicEntry? Entry, ReaderSubject State, Guid Since, FollowedChannel? OfChannel)
+    {
+        public Guid Mark => Ids.Highest(State.Mark, Since);
     }
 }

@@ -17,9 +17,14 @@ namespace Connect.BoardWeb.Reading.Notifications;
 /// <summary>The unread posts of a topic.</summary>
 /// <param name="First">The id of the first one.</param>
 /// <param name="Count">Their number, at most <see cref="Unread.MaxCounted"/>.</param>
-public readonly record struct UnreadPosts(Guid First, int Count);
+public readonly record struct UnreadPosts(Guid First, int Count)
+{
+    /// <param name="missed">As <see cref="ReaderTopic.Missed"/>. They come before the others.</param>
+    internal UnreadPosts With(IReadOnlyList<PostEntry>? missed) =>
+        missed is [_, ..] ? new(missed.MinBy(post => post.Date)!.Id, Math.Min(Count + missed.Count, Unread.MaxCounted)) : this;
+}
 
-/// <summary>The unread posts among the latest posts of the board.</summary>
+/// <summary>The unread posts among the latest posts that a reader can see.</summary>
 /// <param name="Topics">The number of topics with unread posts.</param>
 /// <param name="Channels">The number of unread posts by channel, with those of its subchannels. Channels without any are left
 /// out.</param>
@@ -32,7 +37,7 @@ public sealed record UnreadSummary(int Topics, IReadOnlyDictionary<Guid, int> Ch
 }
 
 /// <summary>
-/// Finds unread posts: those of other users that are later than the read marks of the topic and of its channel, and later than the creation
+/// Finds unread posts: those of other users that no read mark of the topic or of its channel covers, and that are later than the creation
 /// of the account. So new users do not start with years of unread posts. Muted topics and posts of ignored people are never unread.
 /// </summary>
 public sealed class Unread(
@@ -84,8 +89,9 @@ public sealed class Unread(
 
     private readonly Cache<Viewer, UnreadSummary> _summaries = ForReaders<UnreadSummary>(versions, directory, ignoring);
 
-    /// <summary>The latest <see cref="MaxRecent"/> posts by topic. After a new post, all readers need them again.</summary>
-    private readonly Cache<int, Dictionary<Guid, LatestOfTopic>> _latest = new(1, versions, (_, _) => directory.VersionOfAll);
+    /// <summary>The latest <see cref="MaxRecent"/> posts by topic, for up to 64 values of <see cref="TopicSight.Key"/>. After a new post,
+    /// all readers need them again.</summary>
+    private readonly Cache<string, Dictionary<Guid, LatestOfTopic>> _latest = new(64, versions, (_, _) => directory.VersionOfAll);
 
     /// <summary>The unread posts after a reader's mark, if no <see cref="PostRanges"/> has them. About 8 MB.</summary>
     private readonly Cache<AfterMark, Counted> _counted = new(25_000, versions, (key, _) =>
@@ -115,12 +121,19 @@ public sealed class Unread(
         CancellationToken cancel
     )
     {
-        if (topic.LastPost <= state.Mark || state.Level == NotificationLevel.Mute)
+        if (state.Level == NotificationLevel.Mute)
             return null;
         var after = new AfterMark(account, topic.Id, state.Mark, state.MovedMark);
-        if (page.HasLater || (page.HasEarlier && page.Posts[0].Id > state.Mark) || after.HasMoved || topic.IsHeld)
-            return (await AfterAsync(account, [after], 1, countsAll: true, cancel)).TryGetValue(topic.Id, out var found) ? found : null;
-        return await OnPageAsync(after, page, cancel);
+        var needsMore = page.HasLater || (page.HasEarlier && page.Posts is [var first, ..] && first.Id > state.Mark) || after.HasMoved;
+        UnreadPosts found = default;
+        if (topic.LastPost > state.Mark)
+            found =
+                needsMore || topic.IsHeld
+                    ? (await AfterAsync(account, [after], 1, countsAll: true, cancel)).GetValueOrDefault(topic.Id)
+                    : (await OnPageAsync(after, page, cancel)).GetValueOrDefault();
+        if (state.Missed is { } missed)
+            found = found.With(Without(await ignoring.OfAsync(account, cancel), missed));
+        return found.Count > 0 ? found : null;
     }
 
     /// <summary>The same for the rows of a list, which must not be empty, and what is left of those that the reader has begun.</summary>
@@ -189,7 +202,7 @@ public sealed class Unread(
     internal Task<Dictionary<Guid, UnreadPosts>> OfNewsAsync(Guid account, IEnumerable<NewestPost> news, CancellationToken cancel) =>
         AfterAsync(account, [.. news.Select(n => new AfterMark(account, n.Topic, n.Mark, n.MovedMark))], int.MaxValue, true, cancel);
 
-    /// <summary>The unread posts among the latest <see cref="MaxRecent"/> posts of the board.</summary>
+    /// <summary>The unread posts among the latest <see cref="MaxRecent"/> posts that the user can see in channels.</summary>
     public async Task<UnreadSummary> SummaryAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
         if (Viewer.Of(user) is not { Account: { } account } viewer)
@@ -203,19 +216,22 @@ public sealed class Unread(
         var (table, viewer) = (directory.Known, Viewer.Of(user));
         var conversations = await ConversationsAsync(user, cancel);
         var ignored = await ignoring.OfAsync(account, cancel);
-        var posts = await _latest.GetAsync(0, () => Task.FromResult(LatestByTopic()), cancel);
+        var sight = table.SightOf(viewer, _ => true);
+        var posts = await _latest.GetAsync(sight.Key, () => LatestByTopicAsync(viewer, sight), cancel);
         var ignores = !ignored.IsEmpty;
         var topics = new List<Candidate>(posts.Count);
         foreach (var (id, latest) in table.Places(posts.Keys, viewer))
             if (posts[id] is var topic && CountAfter(topic, Guid.Empty, 1) > 0)
                 topics.Add(new(id, topic.Channel, latest));
-        var notRead = await NotReadAsync(account, topics, cancel);
+        var (notRead, missed) = await NotReadAsync(account, topics, cancel);
         var merged = await CountedAsync(notRead.Where(t => t.HasMoved), cancel);
         var (unread, channels) = (0, new Dictionary<Guid, int>());
         foreach (var each in notRead)
         {
             var topic = posts[each.Topic];
             var count = each.HasMoved ? merged[each].Posts.Count : CountAfter(topic, each.Mark, MaxRecent);
+            if (missed?.GetValueOrDefault(each.Topic) is { } late)
+                count += Without(ignored, late).Count;
             if (count == 0)
                 continue;
             unread++;
@@ -235,15 +251,39 @@ public sealed class Unread(
         }
     }
 
-    /// <summary>Without conversations.</summary>
-    private Dictionary<Guid, LatestOfTopic> LatestByTopic()
+    /// <summary>Without conversations. Posts that the reader may not see take no place.</summary>
+    private async Task<Dictionary<Guid, LatestOfTopic>> LatestByTopicAsync(Viewer viewer, TopicSight sight)
     {
-        var (table, found) = (directory.Known, new Dictionary<Guid, LatestOfTopic>());
-        foreach (var topic in directory.Posts.Public(MaxRecent).GroupBy(p => p.Topic, p => (dates.Of(p.Id), p.Author)))
-            if (table.ChannelOf(topic.Key) is var channel && channel != Conversations.Channel)
+        var (table, counted) = (directory.Known, 0);
+        var posts = directory.Posts.Published.Select(Latest);
+        if (counted < MaxRecent && directory.Posts.Published.Begin != Guid.Empty)
+        {
+            var topics = table.Recent(viewer, null, MaxRecent).Select(t => t.Topic).Where(topic => Shows(topic) == true);
+            posts.AddRange(await directory.Posts.OlderAsync([.. topics], MaxRecent - counted));
+        }
+        var found = new Dictionary<Guid, LatestOfTopic>();
+        foreach (var topic in posts.GroupBy(p => p.Topic, p => (dates.Of(p.Id), p.Author)))
+            if (table.ChannelOf(topic.Key) is var channel)
                 found[topic.Key] = new(channel, [.. table.Tree.WithParent(channel)], [.. topic]);
         return found;
+
+        bool? Shows(Guid topic) => sight.Shows(table.NumberOf(topic));
+
+        // Topics without a class, such as held ones, are checked for each reader.
+        IEnumerable<PostEntry> Latest(IEnumerable<PostEntry> all)
+        {
+            foreach (var post in all.Where(p => p.IsPublic).TakeWhile(_ => counted < MaxRecent))
+            {
+                var isShown = Shows(post.Topic);
+                counted += isShown == true ? 1 : 0;
+                if (isShown ?? table.ListedEntryOf(post.Topic) is { People: null })
+                    yield return post;
+            }
+        }
     }
+
+    private static List<PostEntry> Without(IgnoreList ignored, IReadOnlyList<PostEntry> posts) =>
+        [.. posts.Where(post => !ignored.Contains(post.Author))];
 
     /// <summary>What the account has done about a topic.</summary>
     public async Task<ReaderTopic> StateAsync(Guid account, TopicView topic, CancellationToken cancel) =>
@@ -337,7 +377,18 @@ public sealed class Unread(
         bool countsAll,
         CancellationToken cancel,
         bool ignores = true
-    ) => await AfterAsync(account, await NotReadAsync(account, topics, cancel), limit, countsAll, cancel, ignores);
+    )
+    {
+        var (notRead, missed) = await NotReadAsync(account, topics, cancel);
+        var found = await AfterAsync(account, notRead, limit, countsAll, cancel, ignores);
+        if (missed is null)
+            return found;
+        var ignored = ignores ? await ignoring.OfAsync(account, cancel) : IgnoreList.Empty;
+        foreach (var (topic, late) in missed)
+            if (found.GetValueOrDefault(topic).With(Without(ignored, late)) is { Count: > 0 } all)
+                found[topic] = all;
+        return found;
+    }
 
     private async Task<Dictionary<Guid, UnreadPosts>> AfterAsync(
         Guid account,
@@ -431,21 +482,29 @@ public sealed class Unread(
         return (later, unread);
     }
 
-    /// <summary>The topics with posts after the reader's marks, in the given order, and the relevant marks. Muted topics are left
-    /// out.</summary>
-    private async Task<List<AfterMark>> NotReadAsync(Guid account, List<Candidate> topics, CancellationToken cancel)
+    /// <summary>The topics that can have unread posts, in the given order, with the reader's marks. Muted topics are left out.</summary>
+    /// <returns>Also the <see cref="ReaderTopic.Missed"/> posts by topic; null if there are none.</returns>
+    private async Task<(List<AfterMark> Topics, Dictionary<Guid, IReadOnlyList<PostEntry>>? Missed)> NotReadAsync(
+        Guid account,
+        List<Candidate> topics,
+        CancellationToken cancel
+    )
     {
         if (topics.Count == 0)
-            return [];
+            return ([], null);
         var states = await reader.InOrderAsync(account, topics.ConvertAll(t => new TopicInChannel(t.Id, t.Channel)), cancel);
         var found = new List<AfterMark>(topics.Count);
+        Dictionary<Guid, IReadOnlyList<PostEntry>>? missed = null;
         for (var i = 0; i < states.Length; i++)
         {
             var (topic, state) = (topics[i], states[i]);
-            if (topic.Latest > state.Mark && state.Level != NotificationLevel.Mute)
-                found.Add(new(account, topic.Id, state.Mark, state.MovedMark));
+            if (state.Level == NotificationLevel.Mute || (topic.Latest <= state.Mark && state.Missed is null))
+                continue;
+            found.Add(new(account, topic.Id, state.Mark, state.MovedMark));
+            if (state.Missed is { } late)
+                (missed ??= [])[topic.Id] = late;
         }
-        return found;
+        return (found, missed);
     }
 
     /// <param name="topics">Of one call.</param>

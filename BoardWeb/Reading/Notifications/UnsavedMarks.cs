@@ -6,7 +6,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Reading.Notifications;
 
 /// <param name="Subject">A topic, a channel, or the account itself for its notifications.</param>
-internal readonly record struct ReadMark(Guid Account, Guid Subject, Guid UpTo)
+internal readonly record struct ReadMark(Guid Account, Guid Subject, Coverage Coverage)
 {
     public (Guid, Guid) Key => (Account, Subject);
 }
@@ -14,18 +14,22 @@ internal readonly record struct ReadMark(Guid Account, Guid Subject, Guid UpTo)
 /// <summary>The read marks that wait for their batch. The pages of this node count them already. Thread-safe.</summary>
 internal sealed class UnsavedMarks(Versions versions)
 {
-    private readonly ConcurrentDictionary<Guid, ImmutableDictionary<Guid, Guid>> _readers = [];
+    private readonly ConcurrentDictionary<Guid, ImmutableDictionary<Guid, MarkSet>> _readers = [];
     private readonly Lock _gate = new();
     private int _count;
 
-    /// <summary>The mark of each subject; null if the reader has none.</summary>
-    public ImmutableDictionary<Guid, Guid>? Of(Guid account) => _readers.GetValueOrDefault(account);
+    /// <summary>The marks of each subject; null if the reader has none.</summary>
+    public ImmutableDictionary<Guid, MarkSet>? Of(Guid account) => _readers.GetValueOrDefault(account);
 
-    /// <param name="account">Null for those of all readers.</param>
-    public List<ReadMark> Waiting(Guid? account) =>
-        account is { } one
-            ? [.. (Of(one) ?? []).Select(m => new ReadMark(one, m.Key, m.Value))]
-            : [.. _readers.Keys.SelectMany(reader => Waiting(reader))];
+    public MarkSet Of(Guid account, Guid subject) => Of(account)?.GetValueOrDefault(subject) ?? default;
+
+    public List<ReadMark> Waiting() =>
+        [
+            .. from reader in _readers
+            from marks in reader.Value
+            from part in marks.Value.Parts
+            select new ReadMark(reader.Key, marks.Key, part),
+        ];
 
     /// <returns>False if <see cref="ReadMarks.MaxWaiting"/> others are waiting.</returns>
     public bool TryAdd(ReadMark mark)
@@ -36,10 +40,8 @@ internal sealed class UnsavedMarks(Versions versions)
             var isNew = !marks.TryGetValue(mark.Subject, out var before);
             if (isNew && _count == ReadMarks.MaxWaiting)
                 return false;
-            if (before >= mark.UpTo)
-                return true;
             _count += isNew ? 1 : 0;
-            _readers[mark.Account] = marks.SetItem(mark.Subject, mark.UpTo);
+            _readers[mark.Account] = marks.SetItem(mark.Subject, before.With(mark.Coverage));
         }
         Outdate(mark);
         return true;
@@ -51,13 +53,16 @@ internal sealed class UnsavedMarks(Versions versions)
     {
         lock (_gate)
         {
-            if (Of(mark.Account) is not { } marks || marks.GetValueOrDefault(mark.Subject) != mark.UpTo)
+            var parts = Of(mark.Account, mark.Subject).Parts;
+            if (!parts.Contains(mark.Coverage))
                 return;
-            _count--;
-            if (marks.Count == 1)
+            var rest = parts.Where(part => part != mark.Coverage).Aggregate(default(MarkSet), (all, part) => all.With(part));
+            var marks = parts.Length == 1 ? Of(mark.Account)!.Remove(mark.Subject) : Of(mark.Account)!.SetItem(mark.Subject, rest);
+            _count -= parts.Length == 1 ? 1 : 0;
+            if (marks.IsEmpty)
                 _readers.TryRemove(mark.Account, out _);
             else
-                _readers[mark.Account] = marks.Remove(mark.Subject);
+                _readers[mark.Account] = marks;
         }
         if (!isSaved)
             Outdate(mark);

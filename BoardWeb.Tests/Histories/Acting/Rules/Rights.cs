@@ -52,7 +52,7 @@ internal sealed partial class Rights(Step step)
             "calendar_address" or "address_request" => IsPersonally(row["account_id"]),
             "here_choice" => IsSelf(row["account_id"]) && Me.HasConversations,
             "mail_choice" or "mail_subscription" or "digest_choice" or "language_choice" or "read_mark" => IsSelf(row["account_id"]),
-            "unread_mark" => IsSelf(row["account_id"]),
+            "unread_mark" or "read_coverage" => IsSelf(row["account_id"]),
             "attention" => IsSelf(row["account_id"])
                 || step.Rows.Exists(other => other.Table == "participant" || other["property"] == "waits"),
             "api_token" => IsSelf(row["account_id"]) || Me.Administers,
@@ -130,7 +130,7 @@ internal sealed partial class Rights(Step step)
     /// <summary>It repeats what a moved post had in its old place.</summary>
     private bool IsCopy(Row row)
     {
-        if (row.Table is "attention" or "read_mark" or "file_use" || row["kind"] == "carry")
+        if (row.Table is "attention" or "read_mark" or "read_coverage" or "file_use" || row["kind"] == "carry")
             return IsMove;
         var post = row.Table switch
         {
