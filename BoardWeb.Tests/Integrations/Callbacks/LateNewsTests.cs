@@ -9,7 +9,6 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Inbox;
 using Connect.BoardWeb.Integrations.Mail;
-using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Integrations.Inbox;
 using Connect.BoardWeb.Tests.Pages;
@@ -17,6 +16,7 @@ using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Connect.Node.Mail;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Dapper;
 using MimeKit;
 using Xunit;
@@ -263,8 +263,7 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
             .GetGuid();
 
         foreach (var some in Enumerable.Range(0, hidden).Chunk(2000))
-            await A.Service<WriteBatcher>()
-                .WriteAsync(new(next => [.. some.Select(_ => new NewPost(next(), staff, staff, null, "Log", null))]));
+            await A.Service<WriteBatcher>().WriteAsync(new(next => [.. some.Select(_ => PostOf(next(), staff, staff, "Log"))]));
 
         await A.StepAsync();
         var summary = await A.Service<Unread>().SummaryAsync(Identity.Of(ann.Account, "test", DateTimeOffset.UtcNow), default);
@@ -295,7 +294,7 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
 
         static string TextOf(IEnumerable<string> names) => string.Join(' ', names.Select(name => $"@{name}"));
 
-        static NewRow NewAccountOf(Guid id, string name) => new(id, Node.Tables.CoreTables.Account, [name, AccountName.KeyOf(name)]);
+        static NewRow NewAccountOf(Guid id, string name) => new(id, CoreTables.Account, [name, AccountName.KeyOf(name)]);
     }
 
     /// <summary>The second node writes a post now, and its rows arrive when the returned function is called.</summary>
@@ -303,7 +302,7 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
     {
         var (ids, author) = (B.Service<Uuid7>(), by.Account.Id);
         var post = ids.Next();
-        List<NewRow> rows = [new NewPost(post, topic, author, null, "This was on its way.", null)];
+        List<NewRow> rows = [PostOf(post, topic, author, "This was on its way.")];
         if (mentioned is not null)
             rows.Add(new NewMention(ids.Next(), post, post, topic, mentioned.Account.Id, author, NotificationKind.Mention, "ann"));
         A.Service<Uuid7>().Observe(rows[^1].Id);
@@ -391,6 +390,9 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
 
     private async Task<Guid?> FirstUnreadAsync(Called reader, Guid topic, BoardNode? node = null) =>
         (await stage.CallAsync($"GET topics/{topic}/attention", null, reader, node)).GetProperty("firstUnread").Deserialize<Guid?>();
+
+    private static NewRow PostOf(Guid id, Guid topic, Guid author, string body) =>
+        new(id, CoreTables.Post, [topic, author, null, body, null]);
 
     private static Guid IdOf(JsonElement item) => item.GetProperty("id").GetGuid();
 }
