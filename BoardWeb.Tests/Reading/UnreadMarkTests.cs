@@ -23,6 +23,7 @@ public sealed class UnreadMarkTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.StartsWith("3 new", list.QuerySelector($"#t-{topic} .unread")!.TextContent, StringComparison.Ordinal);
 
         // As if another node had got it just before.
+        await stage.StepAsync();
         stage.B.Service<ReadMarks>().Add(ann.Account.Id, topic, last);
         await stage.B.Service<ReadMarks>().SaveWaitingAsync();
         await stage.StepAsync();

@@ -90,7 +90,7 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
         await ReadAsync(mona, topic, later);
         await ExpectAsync(ann, topic, unread: null, bell: 0);
 
-        await stage.CallAsync($"POST waiting/{held}/approve", null, null, B);
+        await stage.CallAsync($"POST waiting/{held}/approve", new { }, null, B);
 
         await ExpectAsync(ann, topic, held, bell: 1);
         Assert.Null(await FirstUnreadAsync(mona, topic));
@@ -101,7 +101,7 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
         await ExpectAsync(ann, topic, unread: null, bell: 0);
 
         await stage.CallAsync($"DELETE posts/{held}");
-        await stage.CallAsync($"POST posts/{held}/restore");
+        await stage.CallAsync($"POST posts/{held}/restore", new { });
         await ExpectAsync(ann, topic, unread: null, bell: 0);
     }
 
@@ -113,8 +113,8 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
         var (first, second) = (await HoldAsync(topic, bob), await HoldAsync(topic, bob));
         var later = await PostAsync(topic, "a later reply");
         await ReadAsync(ann, topic, later);
-        await stage.CallAsync($"POST waiting/{second}/approve");
-        await stage.CallAsync($"POST waiting/{first}/approve");
+        await stage.CallAsync($"POST waiting/{second}/approve", new { });
+        await stage.CallAsync($"POST waiting/{first}/approve", new { });
 
         await ReadAsync(ann, topic, first);
 
@@ -133,7 +133,7 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
         var topic = await AskAsync(ann);
         var (read, held) = (await PostAsync(topic, "read before"), await HoldAsync(topic, bob));
         await ReadAsync(ann, topic, await PostAsync(topic, "a later reply"));
-        await stage.CallAsync($"POST waiting/{held}/approve");
+        await stage.CallAsync($"POST waiting/{held}/approve", new { });
 
         var moved = await stage.CallAsync($"POST topics/{topic}/move", new { posts = new[] { read, held }, title = "Split off" });
 
@@ -199,7 +199,7 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
             });
             await CallbackStage.RecordedAsync(A, ann, 2);
             foreach (var post in held)
-                await stage.CallAsync($"POST waiting/{post}/approve");
+                await stage.CallAsync($"POST waiting/{post}/approve", new { });
             var own = $"WHERE account_id = 0x{ann.Account.Id:N}";
             var sql = $"SELECT (SELECT COUNT(*) FROM read_coverage {own}) + (SELECT COUNT(*) FROM callback_post {own})";
             Assert.Equal(0, await stage.Ring.SqlAsync(c => c.ExecuteScalar<int>(sql)));
