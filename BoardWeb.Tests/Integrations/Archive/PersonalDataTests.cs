@@ -67,7 +67,10 @@ public sealed class PersonalDataTests(MariaDbStage stage)
     [Fact]
     public void Only_known_tables_that_name_a_person_are_missing_in_own_exports() =>
         Assert.Equal(
-            "act announcement blocked_identity callback hook invitation mail_log person_note secret_vote sign_up upload".Split(' '),
+            (
+                "act announcement blocked_identity callback callback_post hook invitation mail_log "
+                + "person_note secret_vote sign_up upload"
+            ).Split(' '),
             stage
                 .A.Service<IEnumerable<Table>>()
                 .Where(table => table.Columns.Any(column => column.Name is "account_id" or "author_id" or "person_id"))

@@ -135,7 +135,15 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
         await ReadAsync(ann, topic, await PostAsync(topic, "a later reply"));
         await stage.CallAsync($"POST waiting/{held}/approve", new { });
 
-        var moved = await stage.CallAsync($"POST topics/{topic}/move", new { posts = new[] { read, held }, title = "Split off" });
+        var moved = await stage.CallAsync(
+            $"POST topics/{topic}/move",
+            new
+            {
+                posts = new[] { read, held },
+                title = "Split off",
+                channel = "general",
+            }
+        );
 
         var first = await FirstUnreadAsync(ann, moved.GetProperty("topic").GetGuid());
         Assert.Contains(HeldWord, (await stage.CallAsync($"GET posts/{first}")).GetProperty("body").GetString());
