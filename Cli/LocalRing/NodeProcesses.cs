@@ -45,7 +45,6 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
         if (part == NodePart.Mysql)
         {
             DataFolder.ForgetSocket(place.Data);
-            DataFolder.ForgetMissingLogs(place.Data);
             DataFolder.ForgetReplacedPages(place.Data);
         }
         var own = Programs.OfNode(folder, node.Name) ?? programs;

@@ -53,6 +53,14 @@ internal static partial class ServerPrograms
     public static string[] OfNode(string dataFolder, params IEnumerable<string> server) =>
         ["/bin/sh", Programs.Configuration("start-database"), dataFolder, .. server];
 
+    /// <summary>Mends what a crash has left in the data folder of a stopped server, as the start of a node does.</summary>
+    /// <exception cref="ToolException">A file cannot be changed.</exception>
+    public static async Task MendAsync(string dataFolder, CancellationToken cancel)
+    {
+        if (await Tool.RunAsync(OfNode(dataFolder), TimeSpan.FromMinutes(1), cancel) is { ExitCode: not 0 } failed)
+            throw new ToolException($"The files in {dataFolder} cannot be prepared for a start: {failed.Output.Trim()}");
+    }
+
     /// <summary>The full path of a program; null if it is neither in PATH nor in a system folder.</summary>
     public static string? OnPath(string name) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")

@@ -52,7 +52,7 @@ internal static class TemporaryServer
         {
             await File.WriteAllTextAsync(folder.InitFile, "", stop);
             DataFolder.ForgetSocket(data);
-            DataFolder.ForgetMissingLogs(data);
+            await ServerPrograms.MendAsync(data, stop);
             Directory.CreateSymbolicLink(folder.Data, data);
             // Without the first option, MySQL ends at a corrupt page.
             string[] extra = ["innodb_force_recovery = 1", "innodb_buffer_pool_load_at_startup = OFF", "binlog_expire_logs_seconds = 0"];

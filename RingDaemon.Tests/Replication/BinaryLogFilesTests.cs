@@ -55,7 +55,7 @@ public sealed class BinaryLogFilesTests(TestServers servers)
         await server.AdminAsync("FLUSH ENGINE LOGS");
         server.Kill();
         Remove();
-        DataFolder.ForgetMissingLogs(server.DataFolder);
+        server.StartsAsNode = true;
         await server.StartAsync();
         Assert.Equal(7, await server.AdminAsync<long>("SELECT COUNT(*) FROM connect.post"));
         if (engine == Engine.MySQL)

@@ -61,7 +61,7 @@ public abstract class ReturnTests(TestServers servers, Engine engine)
 
     protected static void End(params TestServer[] all) => Array.ForEach(all, server => server.Dispose());
 
-    protected static async Task AddSecondAsync(TestServer node, TestServer source)
+    internal static async Task AddSecondAsync(TestServer node, TestServer source)
     {
         await Eventually.IsTrueAsync(() =>
             Eventually.AnsweredAsync(() => node.Own.PointSecondAtAsync(source, node.Accounts.Replication, tls: false))

@@ -59,19 +59,6 @@ public static class DataFolder
             File.Delete(Path.Combine(folder, DatabaseSettings.Socket + ".lock"));
     }
 
-    /// <summary>Removes binary logs whose files are missing from the server's list. MySQL does not start with them. The server must be
-    /// stopped.</summary>
-    public static void ForgetMissingLogs(string folder)
-    {
-        var list = Path.Combine(folder, "binlog.index");
-        if (!File.Exists(list))
-            return;
-        var logs = File.ReadAllLines(list);
-        var there = logs.Distinct().Where(log => File.Exists(Path.Combine(folder, log))).ToArray();
-        if (there.Length < logs.Length)
-            File.WriteAllLines(list, there);
-    }
-
     /// <summary>After a clone, deletes the doublewrite files of the data that it replaces. MySQL keeps them, and after the next crash it
     /// restores their pages into the copy, which loses committed rows. The server must be stopped.</summary>
     public static void ForgetReplacedPages(string folder)

@@ -157,7 +157,6 @@ internal sealed class ProgramKeeper(string unit, TextWriter output)
         if (IsDatabase)
         {
             DataFolder.ForgetSocket(Installation.DataFolder);
-            DataFolder.ForgetMissingLogs(Installation.DataFolder);
             DataFolder.ForgetReplacedPages(Installation.DataFolder);
         }
         var haproxy = ServerPrograms.OnPath("haproxy") ?? "haproxy";
