@@ -136,7 +136,7 @@ public static class RingCreator
     private static async Task WaitUntilWritableAsync(BoardDatabase database)
     {
         var began = Stopwatch.GetTimestamp();
-        while (await database.LongReads.RunAsync(c => c.ExecuteScalar<bool>("SELECT @@GLOBAL.read_only"), BoardDatabase.LongDeadline))
+        while (await database.LongReads.RunAsync(c => c.IsOn("read_only"), BoardDatabase.LongDeadline))
         {
             if (Stopwatch.GetElapsedTime(began) > StartTimeout)
                 throw new DatabaseUnavailableException(

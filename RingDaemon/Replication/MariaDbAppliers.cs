@@ -57,7 +57,7 @@ internal sealed class MariaDbAppliers(MariaDbChannels channels, string schema)
     /// <param name="lacking">The number of transactions that the server lacks.</param>
     public void Choose(DbConnection connection, bool isFree, long lacking)
     {
-        var isOutOfService = connection.ExecuteScalar<string>("SELECT CAST(@@GLOBAL.read_only AS CHAR)") is not ("0" or "OFF");
+        var isOutOfService = connection.IsOn("read_only");
         if (!isFree && !isOutOfService)
             return;
         if (!isFree)

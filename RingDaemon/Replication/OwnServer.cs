@@ -166,10 +166,10 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
 
     private WriteObstacles ReadObstacles(DbConnection connection)
     {
-        var only = _dialect is MySqlDialect ? "@@GLOBAL.super_read_only, @@GLOBAL.offline_mode" : "0, 0";
-        var (isReadOnly, isSuper, isOffline, most) = connection.QuerySingle<(long, long, long, long)>(
-            $"SELECT @@GLOBAL.read_only, {only}, @@GLOBAL.max_connections"
-        );
+        var isReadOnly = connection.IsOn("read_only");
+        var isSuper = _dialect is MySqlDialect && connection.IsOn("super_read_only");
+        var isOffline = _dialect is MySqlDialect && connection.IsOn("offline_mode");
+        var most = connection.ExecuteScalar<int>("SELECT @@GLOBAL.max_connections");
         // The types of the columns differ between the engines.
         var transactions = ReadTransactions(connection)
             .Cast<IDictionary<string, object>>()
@@ -194,10 +194,7 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
                     transactions[id].Select(t => t.Rows).FirstOrDefault()
                 );
             });
-        return new(isReadOnly != 0, isSuper != 0, isOffline != 0, (int)most, [.. sessions])
-        {
-            PreparedTransaction = ReadPrepared(connection),
-        };
+        return new(isReadOnly, isSuper, isOffline, most, [.. sessions]) { PreparedTransaction = ReadPrepared(connection) };
     }
 
     private string? ReadPrepared(DbConnection connection)

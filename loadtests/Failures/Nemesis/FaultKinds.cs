@@ -122,7 +122,7 @@ public static class FaultKinds
             "SET GLOBAL read_only = ON"
         )
         {
-            WhileBlocked = "SELECT @@GLOBAL.read_only",
+            WhileBlocked = "SELECT CAST(@@GLOBAL.read_only AS CHAR) IN ('1', 'ON')",
             Named = "read_only (is|was) ON",
             Hold = d.Seconds(4, 8),
         }),
