@@ -1,3 +1,4 @@
+using System.Text;
 using Connect.Node.Settings;
 
 namespace Connect.Node.Ring;
@@ -7,6 +8,9 @@ namespace Connect.Node.Ring;
 public static class AlertPing
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
+
+    /// <summary>The bytes of an answer that are read. They hold each text that <see cref="FaultIn"/> knows.</summary>
+    private const int MaxAnswer = 32;
 
     /// <summary>Sends one GET. A redirect is a failure, because it often leads to a page for signing in.</summary>
     /// <returns>Why the call failed; null if it was accepted. It never has the address, which is a secret.</returns>
@@ -18,12 +22,19 @@ public static class AlertPing
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
         };
-        using var http = new HttpClient(sockets.WrapSocketErrors()) { Timeout = Deadline };
+        using var http = new HttpClient(sockets.WrapSocketErrors());
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(Deadline);
         http.DefaultRequestHeaders.UserAgent.Add(new("Connect", "1"));
         try
         {
-            using var answer = await http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, cancel);
-            return answer.IsSuccessStatusCode ? null : $"it answered with HTTP status {(int)answer.StatusCode}";
+            using var answer = await http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, limit.Token);
+            if (!answer.IsSuccessStatusCode)
+                return $"it answered with HTTP status {(int)answer.StatusCode}";
+            await using var body = await answer.Content.ReadAsStreamAsync(limit.Token);
+            var start = new byte[MaxAnswer];
+            var length = await body.ReadAtLeastAsync(start, MaxAnswer, throwOnEndOfStream: false, limit.Token);
+            return FaultIn(Encoding.ASCII.GetString(start, 0, length));
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
@@ -33,5 +44,18 @@ public static class AlertPing
         {
             return $"the connection failed ({e.HttpRequestError})";
         }
+        catch (IOException)
+        {
+            return "its answer was cut off";
+        }
     }
+
+    /// <summary>Healthchecks also answers the calls that it ignores with 200.</summary>
+    private static string? FaultIn(string answer) =>
+        answer.Trim() switch
+        {
+            "OK (not found)" => "it has no check with this address",
+            "OK (rate limited)" => "it ignored the call, because it gets too many",
+            _ => null,
+        };
 }

@@ -7,6 +7,7 @@ using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
 using Dapper;
+using Microsoft.AspNetCore.Http;
 using SmtpServer.Protocol;
 using Xunit;
 using static Connect.BoardWeb.Tests.Integrations.Alerts.AlertPolicyTests;
@@ -87,10 +88,13 @@ public sealed class UnwatchedRingTests
     }
 
     [Theory]
-    [InlineData(200, null)]
-    [InlineData(302, "it answered with HTTP status 302")]
-    [InlineData(404, "it answered with HTTP status 404")]
-    public async Task A_call_is_a_GET_with_the_whole_address_and_its_fault_has_no_secret(int status, string? fault)
+    [InlineData(200, "", null)]
+    [InlineData(200, "OK", null)]
+    [InlineData(200, "OK (not found)", "it has no check with this address")]
+    [InlineData(200, "OK (rate limited)", "it ignored the call, because it gets too many")]
+    [InlineData(302, "", "it answered with HTTP status 302")]
+    [InlineData(404, "", "it answered with HTTP status 404")]
+    public async Task A_call_is_a_GET_with_the_whole_address_and_its_fault_has_no_secret(int status, string body, string? fault)
     {
         await using var watcher = await WebhookReceiver.StartAsync();
         var asked = new List<string>();
@@ -99,7 +103,7 @@ public sealed class UnwatchedRingTests
             asked.Add($"{context.Request.Method} {context.Request.Path}{context.Request.QueryString}");
             context.Response.StatusCode = status;
             context.Response.Headers.Location = "/signin";
-            return Task.CompletedTask;
+            return context.Response.WriteAsync(body);
         };
         Assert.Equal(fault, await AlertPing.CallAsync(new($"{watcher.Url}/api/push/secret?status=up&msg=OK&ping="), default));
         Assert.Equal(["GET /api/push/secret?status=up&msg=OK&ping="], asked);
