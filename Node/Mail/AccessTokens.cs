@@ -53,6 +53,9 @@ internal sealed class AccessTokens(string url, string clientId, string clientSec
     /// <summary>A refresh token that the provider has sent to replace the one in the settings.</summary>
     private string? _rotated;
 
+    /// <summary>The rest of the refresh token's lifetime; null if the provider named no end, or replaced the token.</summary>
+    public TimeSpan? RefreshTokenLasts { get; private set; }
+
     private string Host => new Uri(url).Host;
 
     public static AccessTokens Of(IMailAccount a)
@@ -121,6 +124,8 @@ internal sealed class AccessTokens(string url, string clientId, string clientSec
         }
         if (refresh.Length > 0 && TextIn(answer, "refresh_token") is { Length: > 0 } next && next != refresh)
             _rotated = next;
+        if (refresh.Length > 0 && _rotated is null && int.TryParse(TextIn(answer, "refresh_token_expires_in"), out var left) && left > 0)
+            RefreshTokenLasts = TimeSpan.FromSeconds(left);
         var seconds = int.TryParse(TextIn(answer, "expires_in"), out var given) ? Math.Min(given, MaxSeconds) : UsualSeconds;
         return new(value, began, TimeSpan.FromSeconds(seconds * UsedShare));
     }

@@ -6,6 +6,10 @@ namespace Connect.Node.Mail;
 /// others, such as a relay that refuses the board, hit every address.</summary>
 public static partial class DeliveryStatus
 {
+    /// <summary>The mailbox works, but gets too many emails. Gmail also reports this as 5.2.1, which otherwise means a disabled
+    /// one.</summary>
+    public const string ReceivesTooFast = "4.2.1";
+
     /// <summary>The characters in which words count.</summary>
     private const int MaxWords = 2000;
 
@@ -17,7 +21,7 @@ public static partial class DeliveryStatus
     {
         var codes = Code().Matches(answer).Select(code => code.Value).ToList();
         if (codes.Find(code => code[2..] is not ("0.0" or "1.0" or "5.0")) is { } exact)
-            return exact;
+            return exact == "5.2.1" && Rate().IsMatch(WordsOf(answer)) ? ReceivesTooFast : exact;
         var cause = WordsOf(answer) switch
         {
             var words when Policy().IsMatch(words) => "7.1",
@@ -49,6 +53,9 @@ public static partial class DeliveryStatus
         AnyCase
     )]
     private static partial Regex Policy();
+
+    [GeneratedRegex(@"\brate\b|ReceivingRate|too\s+(?:quickly|fast|many)", AnyCase)]
+    private static partial Regex Rate();
 
     [GeneratedRegex(@"mailbox (?:is )?full|over ?quota", AnyCase)]
     private static partial Regex FullMailbox();

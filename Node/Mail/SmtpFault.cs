@@ -30,6 +30,7 @@ public static class SmtpFault
             ),
             SocketException => new($"{server} cannot be reached: {words}", TrialCause.Unreachable),
             TokenRefusedException => new(words, TrialCause.Account),
+            AuthenticationException when ClosedSignIn(e) is { } closed => new($"{server} refuses {mail.Account}, because {closed}"),
             AuthenticationException when mail.TokenUrl.Length > 0 => new(
                 $"{server} does not accept the access token for {mail.Account}: {words}. Check the permissions of the client",
                 TrialCause.Account
@@ -55,6 +56,17 @@ public static class SmtpFault
             ),
             _ => new($"{server} cannot be used: {words}"),
         };
+    }
+
+    /// <summary>Why Microsoft 365 refuses an account whatever its password or permissions are, and what to do; null for other
+    /// failures.</summary>
+    public static string? ClosedSignIn(Exception e)
+    {
+        if (Says("SmtpClientAuthentication is disabled"))
+            return "SMTP AUTH is turned off. In Microsoft 365, an administrator must turn on Authenticated SMTP for this mailbox";
+        return Says("basic authentication is") ? "the server accepts no passwords. Set up OAuth (docs/use/mail.md#oauth)" : null;
+
+        bool Says(string words) => e.Message.Contains(words, StringComparison.OrdinalIgnoreCase);
     }
 
     /// <summary>A server can repeat the password in its answer.</summary>

@@ -23,7 +23,10 @@ public sealed partial record RelayAnswer(MailOutcome Outcome, string Result, str
             SmtpCommandException refusal => Of(refusal, from),
             ServiceNotAuthenticatedException => NotSent(MailResult.NeedsAccount, "the server requires an account (530). Set mail:account"),
             TokenRefusedException => NotSent(MailResult.NoToken, e.Message),
-            AuthenticationException => NotSent(MailResult.WrongAccount, "the server did not accept the account, its password or its token"),
+            AuthenticationException => NotSent(
+                MailResult.WrongAccount,
+                SmtpFault.ClosedSignIn(e) ?? "the server did not accept the account, its password or its token"
+            ),
             ServiceNotConnectedException => NotSent(MailResult.Unreachable, why),
             _ when hasBegun => new(MailOutcome.InDoubt, MailResult.InDoubt, why),
             SslHandshakeException or NotSupportedException => NotSent(MailResult.NoEncryption, why),
@@ -57,7 +60,7 @@ public sealed partial record RelayAnswer(MailOutcome Outcome, string Result, str
             _ when isUnverified && namesSender => (MailOutcome.NotSent, MailResult.SenderRefused),
             _ when isUnverified => (MailOutcome.Deferred, MailResult.NoRelaying),
             _ when isAfterData && status != "5.2.2" && SenderRefusal.MayBeIn(words) => (MailOutcome.Deferred, MailResult.Later),
-            (_, < 500) => (MailOutcome.Deferred, MailResult.Later),
+            _ when code < 500 || status == DeliveryStatus.ReceivesTooFast => (MailOutcome.Deferred, MailResult.Later),
             (SmtpErrorCode.RecipientNotAccepted, _) when isGone => (MailOutcome.Refused, MailResult.NoMailbox),
             _ => (MailOutcome.Refused, MailResult.Refused),
         };

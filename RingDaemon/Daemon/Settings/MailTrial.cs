@@ -22,6 +22,8 @@ public static class MailTrial
         {
             using var message = to is null ? null : TestMail(mail.From, to, mail.BoardUrl.Length > 0 ? mail.BoardUrl : board, domain);
             await client.OpenAsync(mail, domain, limit.Token);
+            if (MailSignIn.WillLast(mail) is { Fault: not null } ending)
+                return ending;
             if (message is not null)
                 await client.SendAsync(message, limit.Token);
             await client.DisconnectAsync(true, limit.Token);

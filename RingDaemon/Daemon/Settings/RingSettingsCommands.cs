@@ -90,8 +90,12 @@ public sealed class RingSettingsCommands(
         MailTrial.RunAsync(MailOf(ring), settings.Web.LinksBegin, to, cancel);
 
     /// <summary>Opens the mailbox of these settings from this node.</summary>
-    public static async Task<Trial> TryInboxAsync(RingSettings ring, CancellationToken cancel) =>
-        (await ImapConnection.TryAsync(OptionalSettings.Of(ring).Inbox, ImapConnection.Deadline, cancel)).Trial;
+    public static async Task<Trial> TryInboxAsync(RingSettings ring, CancellationToken cancel)
+    {
+        var inbox = OptionalSettings.Of(ring).Inbox;
+        var (trial, _) = await ImapConnection.TryAsync(inbox, ImapConnection.Deadline, cancel);
+        return trial.Fault is null ? MailSignIn.WillLast(inbox) : trial;
+    }
 
     private MailSettings MailOf(RingSettings ring)
     {
