@@ -189,7 +189,10 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
             await changes.GiveAsync(MachineChanges.NodeUser, SharedSettingsFile);
         await NodeCertificate.ApplyAsync(plan, changes);
         if (!Installation.IsForeground)
+        {
             await AppArmorRules.ApplyAsync(plan, changes, cancel);
+            await NeedRestartRule.ApplyAsync(changes);
+        }
         await MachineDatabase.ApplyAsync(plan, changes, cancel);
         if (!plan.UsesOtherBalancer)
             await MachineBalancer.ApplyAsync(plan, changes);

@@ -87,6 +87,7 @@ internal static class MachineWipe
         ];
         await Services.RunAsync(["rm", "--recursive", "--force", "--one-file-system", .. temporary], cancel);
         await Services.RunAsync(["rm", "--force", WatcherFiles.Restarts], cancel); // the next node would report them
+        await Services.RunAsync(["rm", "--force", NeedRestartRule.File], cancel);
         AppArmorRules.Remove();
         return Delete(Places(), BackupSettings);
     }
