@@ -8,6 +8,7 @@ using Connect.Node;
 using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Tests.Local;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Connect.RingDaemon.Tests.Machines;
 
@@ -57,7 +58,8 @@ public sealed class PublicBoardStory(ITestOutputHelper output) : MachineStory(ou
 
     private async Task The_world_has_an_authority_and_a_mail_server()
     {
-        Issuer.Create("world");
+        // Its certificates begin with it, so one that ends in some days is near the end of its lifetime.
+        new CertificateAuthority(_folder, new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-90))).Create("world");
         var (chain, key) = Issuer.Issue("world", [Host, Authority.Address], TimeSpan.FromDays(1));
         _mails = SmtpSink.Start(new(IPAddress.Parse(Host), FreePorts.Next()), X509Certificate2.CreateFromPemFile(chain, key), true);
         foreach (var machine in Machines.All)

@@ -62,13 +62,17 @@ public sealed class RenewalTests
     }
 
     [Theory]
-    [InlineData(30, "")]
-    [InlineData(10, "warning: the board's certificate expires soon")]
-    [InlineData(3, "problem: the board's certificate expires soon")]
-    [InlineData(-1, "problem: the board's certificate has expired")]
-    public void An_operators_certificate_is_first_a_warning_and_then_a_problem(int daysLeft, string finding)
+    [InlineData(90, 15, "")]
+    [InlineData(90, 10, "warning: the board's certificate expires soon")]
+    [InlineData(90, 3, "problem: the board's certificate expires soon")]
+    [InlineData(45, 13, "")]
+    [InlineData(6, 2, "")]
+    [InlineData(6, 1, "warning: the board's certificate expires soon")]
+    [InlineData(6, 0.5, "problem: the board's certificate expires soon")]
+    [InlineData(90, -1, "problem: the board's certificate has expired")]
+    public void An_operators_certificate_is_first_a_warning_and_then_a_problem(int days, double daysLeft, string finding)
     {
-        using var shown = Certificate(Start.AddDays(-5), Start.AddDays(daysLeft));
+        using var shown = Certificate(Start.AddDays(daysLeft - days), Start.AddDays(daysLeft));
         Assert.Equal(finding, Finding(shown, null));
         Issue(days: 90); // for the other machines
         Assert.Equal(finding, Finding(shown, State));

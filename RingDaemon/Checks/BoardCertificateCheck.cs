@@ -48,10 +48,9 @@ public sealed class BoardCertificateCheck(NodeSettings settings, Func<RenewalSta
             return CheckResult.Problem(Finding(ProblemKind.NoCertificate, $"browsers refuse the one that it shows for {name}{cause}"));
         if (left <= TimeSpan.Zero)
             return CheckResult.Problem(Finding(ProblemKind.Expired.With(What), $"it was valid until {until}. Browsers refuse it{cause}"));
-        // Some authorities issue certificates for days or hours. Only those of the ring are renewed in time.
-        var lifetime = shown.NotAfter - shown.NotBefore;
-        var isOfRing = state?.Certificate is { } held && (held.Lifetime - lifetime).Duration() < lifetime / 10;
-        var warnBefore = isOfRing && lifetime / 4 < WarnBefore ? lifetime / 4 : WarnBefore;
+        // ACME clients renew when a third of the lifetime is left, or earlier. Some certificates last only days.
+        var lastQuarter = (shown.NotAfter - shown.NotBefore) / 4;
+        var warnBefore = lastQuarter < WarnBefore ? lastQuarter : WarnBefore;
         var soon = Finding(ProblemKind.ExpiresSoon.With(What), $"it is valid until {until}. After that, browsers refuse the board{cause}");
         var keepsFailing = report is { IsDue: true } && state!.KeepsFailing;
         if (left < warnBefore)
