@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Heartbeats;
+using Connect.Node.Ring;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Data;
@@ -34,13 +35,13 @@ public sealed class HeartbeatAgesTests
         var failure = new RepeatedFailure();
         Assert.NotNull(failure.At(TimeSpan.Zero)); // until it has worked once
         failure.Worked();
-        failure.Failed(TimeSpan.FromSeconds(1), "slow");
+        failure.Failed(TimeSpan.FromSeconds(1), "slow", ProblemCause.Unknown);
         Assert.Null(failure.At(TimeSpan.FromSeconds(1)));
         failure.Worked();
-        failure.Failed(TimeSpan.FromSeconds(2), "slow");
+        failure.Failed(TimeSpan.FromSeconds(2), "slow", ProblemCause.Unknown);
         Assert.Null(failure.At(TimeSpan.FromSeconds(2)));
-        failure.Failed(TimeSpan.FromSeconds(3), "locked");
-        Assert.Equal(new("locked", 4), failure.At(TimeSpan.FromSeconds(6)));
+        failure.Failed(TimeSpan.FromSeconds(3), "locked", ProblemCause.Lock);
+        Assert.Equal(new("locked", 4) { Cause = ProblemCause.Lock }, failure.At(TimeSpan.FromSeconds(6)));
         failure.Worked();
         Assert.Null(failure.At(TimeSpan.FromSeconds(7)));
     }

@@ -117,7 +117,10 @@ public sealed class Database : IDisposable
                 continue;
             call.Abandon();
             cancel.ThrowIfCancellationRequested();
-            throw new DatabaseUnavailableException($"{_server} did not answer within {deadline.TotalMilliseconds:0} ms.");
+            throw new DatabaseUnavailableException($"{_server} did not answer within {deadline.TotalMilliseconds:0} ms.")
+            {
+                IsTimeout = true,
+            };
         }
     }
 
@@ -370,6 +373,9 @@ public sealed class Database : IDisposable
 /// <summary>The server could not be reached or did not answer in time.</summary>
 public class DatabaseUnavailableException(string message, Exception? inner = null) : Exception(message, inner)
 {
+    /// <summary>The call was given up at its deadline.</summary>
+    public bool IsTimeout { get; init; }
+
     /// <summary>The server's own error if it refused the connection, for example "Access denied"; null if it did not answer.</summary>
     public string? Refusal => InnerException is { } cause && Database.IsRefusal(cause) ? cause.Message : null;
 }

@@ -41,7 +41,12 @@ public sealed record HeartbeatReport(HeartbeatFault? CannotRead, HeartbeatFault?
 /// <summary>A query of the board that fails.</summary>
 /// <param name="Reason">The error of the database server.</param>
 /// <param name="Seconds">How long it has been failing.</param>
-public sealed record HeartbeatFault(string Reason, double Seconds);
+public sealed record HeartbeatFault(string Reason, double Seconds)
+{
+    /// <summary>The same as <see cref="Reason"/>, for programs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ProblemCause Cause { get; init; }
+}
 
 /// <summary>The newest heartbeat of a server that has arrived at another one.</summary>
 /// <param name="Node">Server id of the writer.</param>

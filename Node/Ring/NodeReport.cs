@@ -21,6 +21,10 @@ public sealed record NodeReport
     /// <summary>Why it does not serve, as text; empty if it does.</summary>
     public string Why { get; init; } = "";
 
+    /// <summary>What keeps it out of the ring, for programs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ProblemCause Cause { get; init; }
+
     /// <summary>The <c>server_id</c> of its data; 0 if it is not known yet.</summary>
     public uint ServerId { get; init; }
 
@@ -94,6 +98,10 @@ public sealed record NodeReport
 
     /// <summary>Why it can be read but saves no posts (<c>minority: readonly</c>); null if that is not so.</summary>
     public string? ReadOnly { get; init; }
+
+    /// <summary>The same as <see cref="ReadOnly"/> for visitors, without the names of nodes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PublicReadOnly { get; init; }
 
     /// <summary>An operator is taking it out of service: it accepts no new posts, and waits until another node has all of its
     /// data.</summary>

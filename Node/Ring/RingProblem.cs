@@ -27,6 +27,10 @@ public sealed record RingProblem(string Node, string Problem, string Reason, str
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Runbook => ProblemKind.Of(Problem)?.Runbook;
 
+    /// <summary>The same as <see cref="Reason"/>, for programs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ProblemCause Cause { get; init; }
+
     /// <summary>It causes most other problems of this node, and their fixes do not help.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsCause { get; init; }

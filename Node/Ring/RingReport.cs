@@ -115,6 +115,10 @@ public sealed record NodeStatus
     /// <summary>Why it does not serve, as text; empty if it does.</summary>
     public string Why { get; init; } = "";
 
+    /// <inheritdoc cref="NodeReport.Cause"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ProblemCause Cause { get; init; }
+
     /// <summary>Why it can be read but saves no posts (<c>minority: readonly</c>); null if that is not so.</summary>
     public string? ReadOnly { get; init; }
 

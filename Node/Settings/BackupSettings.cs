@@ -114,11 +114,10 @@ public sealed class BackupSettings(IReadOnlyDictionary<string, string> values)
         if (!IsBucket)
             yield break;
         var server = Bucket;
-        server.Bucket = server.Bucket.Split('/')[0].PadRight(1);
-        foreach (var fault in server.Faults())
-            yield return fault.StartsWith("files:bucket", StringComparison.Ordinal)
-                ? "backup:target must be like s3://bucket/prefix. The server is in backup:endpoint"
-                : fault.Replace("files:", "backup:", StringComparison.Ordinal);
+        if (!FileSettings.IsBucketName(server.Bucket.Split('/')[0]))
+            yield return "backup:target must be like s3://bucket/prefix. The server is in backup:endpoint";
+        foreach (var fault in server.ServerFaults("backup"))
+            yield return fault;
     }
 
     private static string Grouped(string plain) => string.Join('-', plain.Chunk(4).Select(part => new string(part)));

@@ -43,16 +43,26 @@ public sealed class FileSettings
                 yield return "files:bucket is missing. To use no bucket, unset files";
             yield break;
         }
-        if (Bucket.Length is < 3 or > 255 || !Bucket.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_'))
+        if (!IsBucketName(Bucket))
             yield return "files:bucket must be the name alone, like board-files. The server is in files:endpoint";
+        foreach (var fault in ServerFaults("files"))
+            yield return fault;
+    }
+
+    internal static bool IsBucketName(string name) =>
+        name.Length is >= 3 and <= 255 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
+
+    /// <param name="group">The group of settings from which the values came.</param>
+    internal IEnumerable<string> ServerFaults(string group)
+    {
         if (Endpoint.Length > 0 && !IsServer(Endpoint))
-            yield return "files:endpoint must be the address of a server, like https://s3.example:9000";
+            yield return $"{group}:endpoint must be the address of a server, like https://s3.example:9000";
         if (Region.Length is 0 or > 64 || !Region.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
-            yield return "files:region must be a name like eu-central-1";
+            yield return $"{group}:region must be a name like eu-central-1";
         if (AccessKey.Length == 0 || AccessKey.Any(c => c is <= ' ' or > '~'))
-            yield return "files:accessKey must be the id of an access key. The credentials of the machine are not used";
+            yield return $"{group}:accessKey must be the id of an access key. The credentials of the machine are not used";
         if (SecretKey.Length == 0 && SecretKeyFile.Length == 0)
-            yield return "files:secretKey is missing. A stored one is not used with another endpoint";
+            yield return $"{group}:secretKey is missing. A stored one is not used with another endpoint";
     }
 
     private static bool IsServer(string address) =>

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Api;
@@ -163,22 +164,43 @@ public sealed class RingHealthTests
         Assert.Equal([disk], ring.Judged(null, Commands).Problems);
     }
 
-    [Fact]
-    public void A_failed_resync_is_no_second_problem_while_wrong_tables_keep_the_node_out()
+    [Theory]
+    [InlineData(ProblemCause.ChangedTables, ProblemCause.ChangedTables, true)]
+    [InlineData(ProblemCause.ChangedTables, ProblemCause.WrongSetting, false)]
+    [InlineData(ProblemCause.ChangedTables, ProblemCause.Unknown, false)]
+    [InlineData(ProblemCause.Unknown, ProblemCause.Unknown, false)]
+    public void A_node_outside_the_ring_is_no_second_problem_if_its_problem_has_the_same_cause(
+        ProblemCause found,
+        ProblemCause ofNode,
+        bool isOne
+    )
     {
-        var tables = new RingProblem("n2", ProblemKind.TablesDiffer, "table post: column node is bigint", "ALTER TABLE post");
-        Assert.Equal([tables], ProblemsWith(tables.Reason));
-        Assert.Equal([tables.Problem, ProblemKind.NotInRing.Name], ProblemsWith(null).Select(p => p.Problem));
+        var tables = new RingProblem("n2", ProblemKind.TablesDiffer, "column node is bigint", "ALTER TABLE post") { Cause = found };
+        var ring = WithJoining(ofNode, isOne ? "other words" : tables.Reason) with { Problems = [tables] };
+        string[] expected = isOne ? [tables.Problem] : [tables.Problem, ProblemKind.NotInRing.Name];
+        Assert.Equal(expected, ring.Judged(null, Commands).Problems.Select(p => p.Problem));
+    }
 
-        IReadOnlyList<RingProblem> ProblemsWith(string? fault)
-        {
-            var (life, ring) = (new NodeLifecycle(), With("joining"));
-            var failed = new NodeCondition { Damage = new(DamageKind.Skipped, "it cannot apply a row"), ResyncFault = "n1 refused" };
-            life.Judge(failed with { MysqlFault = fault });
-            Assert.EndsWith("it cannot apply a row; the repair failed and will be retried: n1 refused", life.Why, StringComparison.Ordinal);
-            ring = ring with { Problems = [tables], Nodes = [ring.Nodes[0], ring.Nodes[1] with { Why = life.Why }, ring.Nodes[2]] };
-            return ring.Judged(null, Commands).Problems;
-        }
+    [Theory]
+    [InlineData(ProblemCause.DeferredResync, "other words", "maintenance off")]
+    [InlineData(ProblemCause.Unknown, NodeLifecycle.ResyncWaits, "explain")]
+    public void Only_the_cause_says_that_a_resync_waits_for_the_end_of_a_maintenance(ProblemCause cause, string why, string fix) =>
+        Assert.Equal($"./connect {fix} n2 --data /r", Assert.Single(WithJoining(cause, why).Judged(null, Commands).Problems).Fix);
+
+    [Theory]
+    [InlineData("", ProblemCause.Unknown)]
+    [InlineData(""","cause":"of-a-later-release" """, ProblemCause.Unknown)]
+    [InlineData(""","cause":"changed-account" """, ProblemCause.ChangedAccount)]
+    public void A_problem_of_another_release_has_an_unknown_cause(string field, ProblemCause cause)
+    {
+        var json = $$"""{"node":"n2","problem":"connect_board cannot log in","reason":"denied","fix":"restart"{{field}}}""";
+        Assert.Equal(cause, JsonNode.Parse(json)!.Read<RingProblem>().Cause);
+    }
+
+    private static RingReport WithJoining(ProblemCause cause, string why)
+    {
+        var ring = With("joining");
+        return ring with { Nodes = [ring.Nodes[0], ring.Nodes[1] with { Cause = cause, Why = why }, ring.Nodes[2]] };
     }
 
     [Fact]
@@ -377,7 +399,7 @@ public sealed class RingHealthTests
             "board" => n2 with { Web = n2.Web with { Up = false } },
             "board and daemon" => n2 with { Web = n2.Web with { Up = false }, Daemon = n2.Daemon with { Up = false } },
             "only daemon" => n2 with { State = NodeState.Unreachable, Daemon = n2.Daemon with { Up = false } },
-            "disk" => n2 with { Mysql = n2.Mysql with { Up = false }, Disk = new("/d", IsFull: true, "its disk is full: 3 MiB free") },
+            "disk" => n2 with { Mysql = n2.Mysql with { Up = false }, Disk = new("/d", IsFull: true, "3 MiB free") },
             "lost data" => n2 with { Mysql = n2.Mysql with { Up = false }, Disk = new("/d", IsFull: false, "its data folder /d is gone") },
             "blocked" => n2 with { Writable = false, CannotWrite = new("Lock wait timeout exceeded", 3) },
             "stopped" => n2 with { Replication = ReplicationState.Stopped, ReplicationError = "Duplicate entry" },

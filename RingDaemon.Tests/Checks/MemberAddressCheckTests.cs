@@ -79,6 +79,7 @@ public sealed class MemberAddressCheckTests(TestServers servers)
         await Eventually.IsTrueAsync(async () =>
             (await logins.RunAsync(Cancel)).Problems.Any(p => p.Fix.StartsWith("on n2: set database:membersOnly", StringComparison.Ordinal))
         );
+        Assert.DoesNotContain((await logins.RunAsync(Cancel)).Problems, p => p.Cause == ProblemCause.ChangedAccount);
 
         await AllowAsync(Here);
         await RingStories.PointAsync(replica, source);

@@ -10,7 +10,10 @@ public sealed class WriteFaultTests
 {
     private static readonly RingCommands Commands = RingCommands.InFolder("/r");
 
-    private static readonly HeartbeatFault Locked = new("Lock wait timeout exceeded (Waiting for backup lock)", 20);
+    private static readonly HeartbeatFault Locked = new("Lock wait timeout exceeded (Waiting for backup lock)", 20)
+    {
+        Cause = ProblemCause.Lock,
+    };
 
     [Fact]
     public void The_session_that_has_been_idle_since_posts_fail_is_named_with_the_command_that_ends_it()
@@ -63,13 +66,17 @@ public sealed class WriteFaultTests
     [Fact]
     public void The_account_that_uses_up_the_connections_is_named()
     {
-        var problem = Explain(new("Too many connections", 3), [Session(1, "app", 1), Session(2, "app", 1), Session(3, "root", 1)]);
+        var problem = Explain(
+            new("Too many connections", 3) { Cause = ProblemCause.NoConnections },
+            [Session(1, "app", 1), Session(2, "app", 1), Session(3, "root", 1)]
+        );
         Assert.Equal("all 3 connections of the database server are in use, 2 of them by app", problem!.Reason);
         Assert.Contains("SET GLOBAL max_connections = 6", problem.Fix, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void An_unknown_error_is_left_as_it_is() => Assert.Null(Explain(new("Unknown column 'lang'", 3), [Session(1, "app", 1)]));
+    public void An_unknown_error_is_left_as_it_is() =>
+        Assert.Null(Explain(new("Table 'blocked_address' doesn't exist", 3), [Session(1, "app", 1)]));
 
     [Theory]
     [InlineData("INSERT INTO t VALUES ('it''s', 0xAB, 1.5, \"x\")", "INSERT INTO t VALUES (?, ?, ?, ?)")]

@@ -1,4 +1,5 @@
 using Connect.Node.Database;
+using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Health;
@@ -74,6 +75,20 @@ public sealed class OwnServerWatchTests
         _server.SettingFaults = [];
         await _watch.LookAsync(cancel);
         Assert.False(_watch.NeedsRestart);
+    }
+
+    [Fact]
+    public async Task The_cause_is_that_of_the_fault_which_is_reported()
+    {
+        _watch.Compared(TableDifferences.None, "a column is missing");
+        await _watch.LookAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(ProblemCause.ChangedTables, _watch.Cause);
+        _watch.Found(Finding.Refused);
+        Assert.Equal(ProblemCause.Unknown, _watch.Cause);
+        _watch.Found(Finding.Up);
+        _server.SettingFaults = [new("sync_binlog", "0", "1", "a crash", "SET GLOBAL sync_binlog = 1")];
+        await _watch.LookAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(ProblemCause.WrongSetting, _watch.Cause);
     }
 
     [Fact]

@@ -29,7 +29,13 @@ public sealed class PreparedTransactionTests(TestServers servers)
         );
 
         var seen = await server.Own.ObstaclesAsync() with { ReadOnly = false, Sessions = [] };
-        var problem = WriteFault.Explain("n1", new("Lock wait timeout exceeded", 3), seen, RingCommands.InFolder("/r"), [])!;
+        var problem = WriteFault.Explain(
+            "n1",
+            new("Lock wait timeout exceeded", 3) { Cause = ProblemCause.Lock },
+            seen,
+            RingCommands.InFolder("/r"),
+            []
+        )!;
 
         Assert.Contains("XA ROLLBACK", problem.Fix, StringComparison.Ordinal);
         SuggestedCommand.AssertWorks(problem.Fix);

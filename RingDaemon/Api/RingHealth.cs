@@ -1,7 +1,6 @@
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Checks;
-using Connect.RingDaemon.Health;
 using Connect.RingDaemon.Ring;
 
 namespace Connect.RingDaemon.Api;
@@ -69,7 +68,7 @@ public static class RingHealth
 
     private static bool IsOutOnPurpose(this NodeStatus node) => node.State is NodeState.Maintenance or NodeState.Leaving or NodeState.Left;
 
-    private static bool WaitsInMaintenance(this NodeStatus node) => node.Why.Contains(NodeLifecycle.ResyncWaits, StringComparison.Ordinal);
+    private static bool WaitsInMaintenance(this NodeStatus node) => node.Cause == ProblemCause.DeferredResync;
 
     /// <summary>Every member reports the same deleted rows, so <c>repair</c> has no node to copy them from.</summary>
     private static bool IsLostEverywhere(RingProblem problem, RingReport report) =>
@@ -85,7 +84,7 @@ public static class RingHealth
             .Any(p => p.IsCause || (node.State != NodeState.Alive && (p.Problem == HeartbeatReport.LagProblem || IsReason(p, node))));
 
     private static bool IsReason(RingProblem problem, NodeStatus node) =>
-        problem.Reason.Length > 0 && node.Why.Contains(problem.Reason, StringComparison.Ordinal);
+        problem.Cause != ProblemCause.Unknown && problem.Cause == node.Cause;
 
     private static IEnumerable<RingProblem> OfLoadBalancer(RingReport report, string? fault, string? node, RingCommands commands)
     {
@@ -150,12 +149,7 @@ public static class RingHealth
         if (node.State is NodeState.Suspect or NodeState.Unreachable && !isPartlyUp)
             yield return new(name, ProblemKind.NoAnswer, why, commands.Start(name));
         else if (node.Disk is { IsFull: true } disk)
-            yield return new(
-                name,
-                ProblemKind.DiskFull,
-                disk.Reason.Replace($"{DiskWatch.Full}: ", ""),
-                RingCommands.On(name, $"free space in {disk.Folder}")
-            );
+            yield return new(name, ProblemKind.DiskFull, disk.Reason, RingCommands.On(name, $"free space in {disk.Folder}"));
         else if (node.Disk is { } lost)
             yield return new(name, ProblemKind.LostData, lost.Reason, commands.ReplaceData(name));
         else if (Down(node) is { Count: > 0 } down)

@@ -9,12 +9,16 @@ public static class ApplierActivity
     public static string? Of(IEnumerable<IDictionary<string, object?>> sessions)
     {
         IDictionary<string, object?>[] appliers = [.. sessions.Where(s => s["User"] is "system user")];
-        var isLocked = Array.Find(appliers, s => StateOf(s).Contains(" lock", StringComparison.OrdinalIgnoreCase));
+        var isLocked = Array.Find(appliers, WaitsForLock);
         if ((isLocked ?? Array.Find(appliers, s => s["Info"] is string)) is not { } busy)
             return null;
         var statement = busy["Info"] is string sql ? StatementShape.Of(sql) : "";
         return isLocked is null ? statement : StateOf(busy) + (statement.Length > 0 ? $" ({statement})" : "");
     }
+
+    /// <summary>Whether a row of <c>SHOW PROCESSLIST</c> is an applier that waits for a lock.</summary>
+    public static bool WaitsForLock(IDictionary<string, object?> session) =>
+        session["User"] is "system user" && StateOf(session).Contains(" lock", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The other schema whose rows the applier is looking for, to change or delete them; null if there is none. MySQL does not
     /// report it, and finds rows faster.</summary>

@@ -32,9 +32,6 @@ public sealed class BlockedWritesCheck(
     /// <summary>How long a report may wait for the cause. The board and other nodes wait at least 0.8 s for the whole report.</summary>
     private static readonly TimeSpan CauseMayTake = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Parts of the errors for missing rights and for limits.</summary>
-    private static readonly string[] SignsOfChangedAccount = ["denied", "has exceeded the", "max_statement_time"];
-
     private readonly string[] _own = [.. accounts.All.Select(a => a.User)];
 
     private CheckResult _last = CheckResult.Passed;
@@ -60,10 +57,7 @@ public sealed class BlockedWritesCheck(
         WriteObstacles seen;
         try
         {
-            if (
-                SignsOfChangedAccount.Any(sign => fault.Reason.Contains(sign, StringComparison.OrdinalIgnoreCase))
-                && !(_restoredAt is { } at && settings.Clock.GetElapsedTime(at) < RestoreAgain)
-            )
+            if (fault.Cause == ProblemCause.ChangedAccount && !(_restoredAt is { } at && settings.Clock.GetElapsedTime(at) < RestoreAgain))
             {
                 _restoredAt = settings.Clock.GetTimestamp();
                 await restore(accounts.Board.User, fault.Reason, cancel);

@@ -74,11 +74,8 @@ public sealed class LagCheck(
             agent.Avoid(verdict.Behind, $"it is too far behind {verdict.Writer}");
         else if (verdict.Remedy == LagRemedy.CatchUp)
             agent.FallBehind($"{lacks}, more than {Limit:0} s");
-        var blocked = await BlockedAsync(cancel);
-        var held =
-            blocked?.StartsWith("Waiting for", StringComparison.Ordinal) == true
-                ? await locks.FindLockAsync(new(blocked, verdict.Seconds), cancel)
-                : null;
+        var (blocked, isLocked) = await BlockedAsync(cancel);
+        var held = isLocked ? await locks.FindLockAsync(new(blocked!, verdict.Seconds) { Cause = ProblemCause.Lock }, cancel) : null;
         return CheckResult.Problem(
             new(
                 name,
@@ -118,7 +115,7 @@ public sealed class LagCheck(
     }
 
     /// <summary>What keeps replication busy; null if that is unknown.</summary>
-    private async Task<string?> BlockedAsync(CancellationToken cancel)
+    private async Task<(string? What, bool IsLocked)> BlockedAsync(CancellationToken cancel)
     {
         try
         {
@@ -139,17 +136,17 @@ public sealed class LagCheck(
                 cancel
             );
             if (schema is null)
-                return ApplierActivity.Of(sessions);
+                return (ApplierActivity.Of(sessions), sessions.Any(ApplierActivity.WaitsForLock));
             var reason = $"a change of many rows in the schema {SqlName.Shown(schema)}, which is slow without a primary key";
             if (applied != _applied)
                 (_applied, _appliedAt) = (applied, time.GetTimestamp());
             else if (time.GetElapsedTime(_appliedAt) > ForeignChangeMayTake)
                 await sources.IgnoreForeignAsync(reason, cancel);
-            return reason;
+            return (reason, false);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {
-            return null;
+            return (null, false);
         }
     }
 }

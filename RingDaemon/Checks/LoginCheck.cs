@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Data.Common;
 using Connect.Node.Database;
 using Connect.Node.Ring;
@@ -30,28 +29,20 @@ public sealed class LoginCheck(
     RestoreAccount restore
 ) : INodeCheck
 {
-    private const int TooManyConnections = 1040;
-
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(3);
 
     /// <summary>The server refuses all accounts, so this is one problem and not several.</summary>
-    private const string Full = "all connections that max_connections allows are in use";
+    private static readonly Refusal Full = new(Obstacle.Connections, "all connections that max_connections allows are in use");
 
-    private const string NoRights = "its rights were removed";
-
-    private const string Limited = "somebody limited its statements or connections";
-
-    private const string NoMember = "its connections do not come from the address in its settings. " + AllowedAddresses.Explanation;
+    private static readonly Refusal NoRights = new(Obstacle.Rights, "its rights were removed"),
+        Limited = new(Obstacle.Limits, "somebody limited its statements or connections"),
+        NoMember = new(Obstacle.Address, "its connections do not come from the address in its settings. " + AllowedAddresses.Explanation);
 
     /// <summary>The pause after a repair that did not help. One minute.</summary>
     private static readonly TimeSpan RestoreAgain = TimeSpan.FromMinutes(1);
 
-    /// <summary>Errors with which a server refuses an account: no access to the schema, wrong password, unknown host, no password, password
-    /// expired (two), account locked (MySQL, MariaDB), a limit of the account was reached (two).</summary>
-    private static readonly FrozenSet<int> Refusals = [1044, 1045, 1130, 1698, 1820, 1862, 3118, 4151, 1226, 1969];
-
     /// <summary>The refusals of each server at its last check, by the name of its node.</summary>
-    private readonly SortedDictionary<string, (Account Account, string Error)[]> _refused = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, (Account Account, Refusal Error)[]> _refused = new(StringComparer.Ordinal);
     private string _last = "";
     private long? _didNotHelp;
     private string? _checksum;
@@ -115,7 +106,7 @@ public sealed class LoginCheck(
     }
 
     /// <summary>Tries all accounts, unless the node accepted them before and now accepts the one whose turn it is.</summary>
-    private async Task<(Account, string)[]> CheckAsync(
+    private async Task<(Account, Refusal)[]> CheckAsync(
         string node,
         ServerAddress server,
         IReadOnlyList<Account> all,
@@ -124,9 +115,9 @@ public sealed class LoginCheck(
     ) => _refused.GetValueOrDefault(node) is [] && await TryAsync(server, next, cancel) is null ? [] : await TryAsync(server, all, cancel);
 
     /// <returns>Whether an account was repaired.</returns>
-    private async Task<bool> RestoreAsync((Account Account, string Error)[] refused, CancellationToken cancel)
+    private async Task<bool> RestoreAsync((Account Account, Refusal Error)[] refused, CancellationToken cancel)
     {
-        if (refused.Any(r => r.Error == Full))
+        if (refused.Any(r => r.Error.Obstacle == Obstacle.Connections))
             return false;
         if (_didNotHelp is { } at && settings.Clock.GetElapsedTime(at) < RestoreAgain)
             return false;
@@ -137,7 +128,7 @@ public sealed class LoginCheck(
         {
             try
             {
-                await restore(account.User, error, cancel);
+                await restore(account.User, error.Reason, cancel);
                 repaired = true;
             }
             catch (Exception e) when (e is DatabaseUnavailableException or DbException)
@@ -148,41 +139,37 @@ public sealed class LoginCheck(
         return repaired;
     }
 
-    private RingProblem Problem(string server, Account account, string error)
+    private RingProblem Problem(string server, Account account, Refusal refusal)
     {
-        var reason = server == settings.Name ? error : $"{settings.Name} tried it: {error}";
-        if (error == Full)
+        var reason = server == settings.Name ? refusal.Reason : $"{settings.Name} tried it: {refusal.Reason}";
+        if (refusal.Obstacle == Obstacle.Connections)
             return new(server, ProblemKind.NoConnections, reason, commands.RestartDatabase(server));
-        if (error == NoMember)
+        var kind = refusal.Obstacle switch
+        {
+            Obstacle.Rights => ProblemKind.NoRights.With(account.User),
+            Obstacle.Limits => ProblemKind.LimitedAccount.With(account.User),
+            _ => ProblemKind.CannotLogIn.With(account.User),
+        };
+        if (refusal.Obstacle == Obstacle.Address)
             return new(
                 server,
-                ProblemKind.CannotLogIn.With(account.User),
+                kind,
                 reason,
                 RingCommands.On(server, "set database:membersOnly to false in node.json, and restart the daemon")
             );
-        return new(
-            server,
-            error switch
-            {
-                NoRights => ProblemKind.NoRights.With(account.User),
-                Limited => ProblemKind.LimitedAccount.With(account.User),
-                _ => ProblemKind.CannotLogIn.With(account.User),
-            },
-            reason,
-            // The daemon could not repair the accounts of its own server. A restart of the server restores all of them.
-            server == settings.Name
-                ? commands.RestartDatabase(server)
-                : commands.Verb("password rotate")
-        );
+        // The daemon could not repair the accounts of its own server. A restart of the server restores all of them.
+        return server == settings.Name
+            ? new(server, kind, reason, commands.RestartDatabase(server)) { Cause = ProblemCause.ChangedAccount }
+            : new(server, kind, reason, commands.Verb("password rotate"));
     }
 
-    private async Task<(Account, string)[]> TryAsync(ServerAddress server, IReadOnlyList<Account> tried, CancellationToken cancel)
+    private async Task<(Account, Refusal)[]> TryAsync(ServerAddress server, IReadOnlyList<Account> tried, CancellationToken cancel)
     {
         var errors = await Task.WhenAll(tried.Select(account => TryAsync(server, account, cancel)));
         return [.. tried.Zip(errors).Where(t => t.Second is not null).Select(t => (t.First, t.Second!))];
     }
 
-    private static string? FindRestriction(DbConnection connection)
+    private static Refusal? FindRestriction(DbConnection connection)
     {
         if (connection.Query<string>("SHOW GRANTS").All(g => g.StartsWith("GRANT USAGE ", StringComparison.Ordinal)))
             return NoRights;
@@ -191,7 +178,7 @@ public sealed class LoginCheck(
     }
 
     /// <returns>The server's error if it refuses the account. A server that does not answer is reported elsewhere.</returns>
-    private async Task<string?> TryAsync(ServerAddress server, Account account, CancellationToken cancel)
+    private async Task<Refusal?> TryAsync(ServerAddress server, Account account, CancellationToken cancel)
     {
         var schema = account == accounts.Board ? settings.Database.Schema : null;
         var tls = accounts.Shared.Contains(account) ? settings.Database.MemberTls() : settings.Database.ServerTls();
@@ -205,15 +192,11 @@ public sealed class LoginCheck(
         {
             return NoMember;
         }
-        catch (DbException e) when (Refusals.Contains(Database.ErrorNumber(e)))
+        catch (Exception e) when (ProblemCauses.RefusesAccount(e))
         {
-            return e.Message;
+            return new(Obstacle.Login, (e as DatabaseUnavailableException)?.Refusal ?? e.Message);
         }
-        catch (DatabaseUnavailableException e) when (e.InnerException is { } cause && Refusals.Contains(Database.ErrorNumber(cause)))
-        {
-            return cause.Message;
-        }
-        catch (DatabaseUnavailableException e) when (e.InnerException is { } cause && Database.ErrorNumber(cause) == TooManyConnections)
+        catch (DatabaseUnavailableException e) when (ProblemCauses.Of(e) == ProblemCause.NoConnections)
         {
             return Full;
         }
@@ -221,5 +204,16 @@ public sealed class LoginCheck(
         {
             return null;
         }
+    }
+
+    private sealed record Refusal(Obstacle Obstacle, string Reason);
+
+    private enum Obstacle
+    {
+        Login,
+        Rights,
+        Limits,
+        Address,
+        Connections,
     }
 }

@@ -41,6 +41,7 @@ public sealed class ServerSettingsCheck(OwnServerWatch own, NodeSettings setting
             fault.Sql is { } sql ? commands.Sql(settings.Name, sql) : commands.RestartDatabase(settings.Name)
         )
         {
+            Cause = fault.IsMinor ? ProblemCause.Unknown : ProblemCause.WrongSetting,
             IsCause = fault.KeepsNodesOut,
         };
 }

@@ -12,9 +12,6 @@ public static class WriteFault
     /// <summary>The server's own sessions.</summary>
     private static readonly string[] Internal = ["system user", "event_scheduler", "unauthenticated user", ""];
 
-    /// <summary>Parts of errors. The board can give up before the server reports the lock.</summary>
-    private static readonly string[] SignsOfLock = ["lock", "did not answer"];
-
     /// <summary>Null if nothing more is known than the error.</summary>
     /// <param name="node">The name of this node.</param>
     /// <param name="fault">The board's error.</param>
@@ -37,7 +34,7 @@ public static class WriteFault
             return Found("super_read_only is ON, and this node's daemon did not set it", "SET GLOBAL read_only = OFF");
         if (seen.ReadOnly)
             return Found("read_only is ON, and this node's daemon did not set it", "SET GLOBAL read_only = OFF");
-        if (fault.Reason.Contains("too many connections", StringComparison.OrdinalIgnoreCase) && seen.Sessions.Count > 0)
+        if (fault.Cause == ProblemCause.NoConnections && seen.Sessions.Count > 0)
         {
             var most = seen.Sessions.GroupBy(s => s.User).MaxBy(g => g.Count())!;
             return Found(
@@ -45,7 +42,7 @@ public static class WriteFault
                 $"SET GLOBAL max_connections = {seen.MaxConnections * 2}"
             );
         }
-        if (!IsLock(fault.Reason))
+        if (fault.Cause != ProblemCause.Lock)
             return null;
         var holders = seen
             .Sessions.Where(s => !Internal.Contains(s.User) && !own.Contains(s.User) && !IsWaiting(s))
@@ -64,8 +61,6 @@ public static class WriteFault
                 : $". It can also be {string.Join(" or ", others.Take(MaxOthers).Select(s => $"session {s.Id} ({s.User}@{s.Host})"))}";
         return Found($"{error}. {(others.Length == 0 ? "The" : "Probably the")} lock is held by {Text(first)}{more}", $"KILL {first.Id}");
     }
-
-    private static bool IsLock(string reason) => SignsOfLock.Any(sign => reason.Contains(sign, StringComparison.OrdinalIgnoreCase));
 
     private static bool IsWaiting(ServerSession session) => session.State.StartsWith("Waiting for", StringComparison.Ordinal);
 

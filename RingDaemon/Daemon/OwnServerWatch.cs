@@ -35,6 +35,7 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
     private long _logEndReadAt;
     private string? _sqlFault = "not checked yet";
     private bool _sqlFailed;
+    private bool _isRefused;
     private string? _settingsFault;
     private string? _tableFault;
     private bool _identityIsOld = true;
@@ -75,6 +76,9 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
 
     /// <summary>Why the server cannot be used; null if it can.</summary>
     public string? Fault { get; private set; } = "not checked yet";
+
+    /// <summary>The same for programs.</summary>
+    public ProblemCause Cause { get; private set; }
 
     /// <summary>The same without the definitions of its tables. Whether differences matter is only known after the other nodes were
     /// asked.</summary>
@@ -182,6 +186,7 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
                     return;
                 if (Identity is null || time.GetElapsedTime(_lastSql) > SqlTimeout)
                     (_sqlFault, _sqlFailed) = ($"it does not answer SQL statements: {e.Message}", true);
+                _isRefused = ProblemCauses.RefusesAccount(e);
                 Judge();
             }
         }
@@ -225,7 +230,7 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
     private void Judge()
     {
         Disk = DiskWatch.Fault(settings.DataFolder, settings.MinFreeBytes);
-        var disk = Disk?.Reason;
+        var disk = Disk is { IsFull: true } ? $"its disk is full: {Disk.Reason}" : Disk?.Reason;
         // A full disk can be the reason: MySQL stops when it cannot write its binary log.
         FaultBesidesTables = _port switch
         {
@@ -234,5 +239,18 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
             _ => disk ?? _sqlFault ?? _settingsFault,
         };
         Fault = FaultBesidesTables ?? Data?.Fault ?? (_identityIsOld ? "not checked yet" : _tableFault);
+        Cause = FindCause();
+    }
+
+    /// <summary>In the same order as <see cref="Fault"/>, so that a lesser cause does not explain a server that is down.</summary>
+    private ProblemCause FindCause()
+    {
+        if (_port is Finding.Refused or Finding.Silent || Disk is not null)
+            return ProblemCause.Unknown;
+        if (_sqlFault is not null)
+            return _sqlFailed && _isRefused ? ProblemCause.ChangedAccount : ProblemCause.Unknown;
+        if (_settingsFault is not null)
+            return ProblemCause.WrongSetting;
+        return Data?.Fault is null && !_identityIsOld && _tableFault is not null ? ProblemCause.ChangedTables : ProblemCause.Unknown;
     }
 }

@@ -6,9 +6,6 @@ namespace Connect.RingDaemon.Health;
 /// it. So the node leaves the ring before that.</summary>
 public static class DiskWatch
 {
-    /// <summary>The beginning of the reason if there is too little space.</summary>
-    public const string Full = "its disk is full";
-
     /// <summary>Null if there is enough space or nothing to check.</summary>
     /// <param name="folder">The data folder, or null if it is on another machine.</param>
     /// <param name="minFreeBytes">The required free space in bytes.</param>
@@ -25,7 +22,7 @@ public static class DiskWatch
             var free = new DriveInfo(folder).AvailableFreeSpace;
             return free >= minFreeBytes
                 ? null
-                : new(folder, IsFull: true, $"{Full}: {free >> 20} MiB free in {folder}, {minFreeBytes >> 20} MiB are needed");
+                : new(folder, IsFull: true, $"{free >> 20} MiB free in {folder}, {minFreeBytes >> 20} MiB are needed");
         }
         catch (IOException e)
         {

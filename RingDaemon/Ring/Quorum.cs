@@ -20,6 +20,9 @@ public sealed record Quorum(int Seen, int Members, string First, bool SeesFirst)
     /// <summary>This node is on the side that may write.</summary>
     public bool Holds => 2 * Seen > Members || (2 * Seen == Members && SeesFirst);
 
+    /// <summary>How many members it sees, without their names.</summary>
+    public string Numbers => $"it sees {Seen} of {Members} members";
+
     public static Quorum Of(View view)
     {
         var members = view.Members.Where(m => m.Liveness != Liveness.Left).ToArray();
@@ -35,7 +38,7 @@ public sealed record Quorum(int Seen, int Members, string First, bool SeesFirst)
     }
 
     public override string ToString() =>
-        $"it sees {Seen} of {Members} members"
+        Numbers
         + (
             2 * Seen != Members ? ""
             : SeesFirst ? $", including {First}, which is the first by name"

@@ -152,8 +152,7 @@ public sealed class DaemonProbe(
                 Database.RenewSessions();
             _sessionRenewals = report.SessionRenewals;
             Interlocked.Exchange(ref _answered, Stopwatch.GetTimestamp());
-            // Readers see this text. The rest of the daemon's reason can name a node.
-            _readOnly = report.ReadOnly is { } why ? () => T["NodeReadOnly", why.Split(',')[0]] : null;
+            _readOnly = report.PublicReadOnly is { } why ? () => T["NodeReadOnly", why] : null;
             _closed = report switch
             {
                 { Writable: false } => _readOnly ?? (() => T["NodeNotWritable", report.State.Word()]),

@@ -61,7 +61,7 @@ public sealed class Readiness(
             reasons.Add(old);
         else if (heartbeats.Report.CannotRead is { } read)
             reasons.Add($"Pages cannot be read: {read.Reason}");
-        else if (pace.Fault is { } stuck)
+        else if (pace.Fault is { Reason: var stuck })
             reasons.Add($"New rows cannot be read: {stuck}");
         if (rights.Holds)
             reasons.Add("Changes from a wrong clock must be undone first, which needs a write.");

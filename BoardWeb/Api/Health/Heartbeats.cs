@@ -76,7 +76,7 @@ public sealed class Heartbeats(
         {
             await BeatAsync(stoppingToken);
             // Without the feed, no permission can be checked, so posts fail too.
-            var stuck = _worked && feed.Fault is { } fault ? new HeartbeatFault($"New rows cannot be read: {fault}", 0) : null;
+            var stuck = _worked && feed.Fault is { } fault ? fault with { Reason = $"New rows cannot be read: {fault.Reason}" } : null;
             var report = Report with
             {
                 CannotWrite = Report.CannotWrite ?? stuck,
@@ -102,6 +102,7 @@ public sealed class Heartbeats(
         if (await Task.WhenAny(work, Task.Delay(Waits, time, cancel)) != work)
             state = StateAsync(visit.Session, cancel);
         string? fault = null;
+        var cause = ProblemCause.Unknown;
         try
         {
             await work;
@@ -110,15 +111,16 @@ public sealed class Heartbeats(
         {
             // Every exception counts, also an unexpected one. Otherwise the last report would stay valid.
             fault = state is { IsCompletedSuccessfully: true, Result: { Length: > 0 } waits } ? $"{e.Message} ({waits})" : e.Message;
+            cause = ProblemCauses.Of(e);
         }
         if (visit.CanRead)
             _reading.Worked();
         else
-            _reading.Failed(Now, fault!);
+            _reading.Failed(Now, fault!, cause);
         if (fault is null)
             _writing.Worked();
         else
-            _writing.Failed(Now, fault);
+            _writing.Failed(Now, fault, cause);
         _postsFailed &= fault is not null;
         Report = new(_reading.At(Now), _writing.At(Now), visit.Rows is { } rows ? _ages.Look(Now, rows) : Report.Heard);
         _worked = fault is null;

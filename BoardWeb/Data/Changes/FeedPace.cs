@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node;
 using Connect.Node.Database;
+using Connect.Node.Ring;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Changes;
@@ -23,14 +24,18 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServicePr
     /// <summary>A busy server can fail some steps. After this time without one, the node must not count as healthy.</summary>
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(10);
 
+    private static readonly HeartbeatFault Stuck = new("The database server is too slow, or a table is locked.", 0)
+    {
+        Cause = ProblemCause.Lock,
+    };
+
     private readonly WakeSignal _wake = new();
-    private volatile string? _error;
+    private volatile HeartbeatFault? _error;
     private volatile bool _isBusy;
     private int _streams;
 
     /// <summary>Why new rows cannot be read; null if they can.</summary>
-    public string? Fault =>
-        _error ?? (feed.Started.IsCompleted && feed.Age > StuckAfter ? "The database server is too slow, or a table is locked." : null);
+    public HeartbeatFault? Fault => _error ?? (feed.Started.IsCompleted && feed.Age > StuckAfter ? Stuck : null);
 
     /// <summary>Makes the feed step quickly until the result is disposed, once.</summary>
     public IDisposable Hurry()
@@ -91,7 +96,9 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServicePr
         }
         catch (Exception e)
         {
-            var fault = e is DatabaseUnavailableException or TimeoutException or OperationCanceledException ? null : e.Message;
+            var fault = e is DatabaseUnavailableException or TimeoutException or OperationCanceledException
+                ? null
+                : new HeartbeatFault(e.Message, 0) { Cause = ProblemCauses.Of(e) };
             if (fault is not null && fault != _error)
                 log.Log(e is DbException ? LogLevel.Warning : LogLevel.Error, e, "New rows cannot be read");
             _error = fault;

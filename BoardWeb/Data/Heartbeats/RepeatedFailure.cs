@@ -14,18 +14,20 @@ public sealed class RepeatedFailure
     private int _failures = Enough;
     private TimeSpan _since;
     private string _reason = "not checked yet";
+    private ProblemCause _cause;
 
     public void Worked() => _failures = 0;
 
     /// <param name="now">On a clock that never goes back.</param>
     /// <param name="reason">The server's error.</param>
-    public void Failed(TimeSpan now, string reason)
+    /// <param name="cause">The same for programs.</param>
+    public void Failed(TimeSpan now, string reason, ProblemCause cause)
     {
         if (_failures++ == 0)
             _since = now;
-        _reason = reason;
+        (_reason, _cause) = (reason, cause);
     }
 
     /// <summary>Null if it works.</summary>
-    public HeartbeatFault? At(TimeSpan now) => _failures < Enough ? null : new(_reason, (now - _since).TotalSeconds);
+    public HeartbeatFault? At(TimeSpan now) => _failures < Enough ? null : new(_reason, (now - _since).TotalSeconds) { Cause = _cause };
 }

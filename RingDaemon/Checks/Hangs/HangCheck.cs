@@ -63,7 +63,7 @@ public sealed class HangCheck(
         var symptoms = silent
             .Where(program => settings.Clock.GetElapsedTime(_silentSince[program], now) >= interval)
             .ToDictionary(program => program, _ => Symptom.Silent);
-        if (problems().Any(found => found.Node == settings.Name && RestartRule.IsAboutAccounts(found)))
+        if (problems().Any(found => found.Node == settings.Name && found.Cause == ProblemCause.ChangedAccount))
             symptoms.TryAdd(NodeProgram.Database, Symptom.BrokenAccounts);
         return new()
         {

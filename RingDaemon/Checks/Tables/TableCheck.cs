@@ -188,6 +188,9 @@ public sealed class TableCheck(
                 d.What + (areAlike ? " (on all nodes)" : ""),
                 commands.Sql(settings.Name, FixOf(d, areAlike))
             )
+            {
+                Cause = ProblemCause.ChangedTables,
+            }
         );
         return new([.. isProblem[true]], [.. isProblem[false]]);
     }

@@ -97,14 +97,13 @@ internal sealed class AwsConnection(string region, string endpoint, TimeProvider
         }
         catch (AmazonServiceException e) when (e.ErrorCode is { Length: > 0 } code)
         {
-            var failure = ElbException.Answered(action, code, e.Message);
-            if (failure.Fix == ElbException.CheckCredentials)
+            if (ElbException.RejectsCredentials(code))
             {
                 // The SDK renews the credentials of a role, but not those from a file. So the next call looks for them again.
                 _client = null;
                 client.Dispose();
             }
-            throw failure;
+            throw ElbException.Answered(action, code, e.Message);
         }
         catch (AmazonServiceException e) when (e.StatusCode != 0)
         {

@@ -26,6 +26,10 @@ internal sealed class ElbException(string reason, string fix) : Exception(reason
         return described.Select(what => $"ec2:Describe{what}").Prepend($"elasticloadbalancing:{action}");
     }
 
+    /// <param name="code">The error code of the API.</param>
+    public static bool RejectsCredentials(string code) =>
+        code is "ExpiredToken" or "InvalidClientTokenId" or "SignatureDoesNotMatch" or "RequestExpired";
+
     /// <summary>An error that the API has answered.</summary>
     /// <param name="action">The call, like <c>RegisterTargets</c>.</param>
     /// <param name="code">The error code of the API, like <c>Throttling</c>.</param>
@@ -39,7 +43,7 @@ internal sealed class ElbException(string reason, string fix) : Exception(reason
                     "the daemon tries again; if this lasts, find the programs that use up the API's rate limit in this AWS account",
                 "AccessDenied" or "AccessDeniedException" =>
                     $"allow {string.Join(", ", PermissionsOf(action))} in the IAM policy of the node",
-                "ExpiredToken" or "InvalidClientTokenId" or "SignatureDoesNotMatch" or "RequestExpired" => CheckCredentials,
+                _ when RejectsCredentials(code) => CheckCredentials,
                 "TargetGroupNotFound" or "LoadBalancerNotFound" or "InvalidTarget" or "InvalidInstance" or "ValidationError" =>
                     "compare loadBalancer:elb and web:url in the node's settings with the load balancer, then restart the daemon",
                 _ => CheckNetwork,

@@ -32,8 +32,6 @@ public sealed class RestartRule(string node)
         ProblemKind.BoardLacksRows,
     ];
 
-    private static readonly ProblemKind[] AccountFaults = [ProblemKind.CannotLogIn, ProblemKind.NoRights, ProblemKind.LimitedAccount];
-
     private Dictionary<(string Process, Symptom Symptom), int> _counts = [];
 
     /// <summary>The next step can have a verdict, so it needs <see cref="NodeSituation.Ring"/>.</summary>
@@ -42,13 +40,6 @@ public sealed class RestartRule(string node)
     /// <summary>The least time between two samples.</summary>
     /// <param name="restartAfterSeconds">The setting <c>daemon:restartAfterSeconds</c>.</param>
     public static TimeSpan Interval(int restartAfterSeconds) => TimeSpan.FromSeconds((double)restartAfterSeconds / Samples);
-
-    /// <summary>Whether the problem is about an account that a restart of its node's server restores. The fix tells it from those that
-    /// need other passwords or settings.</summary>
-    public static bool IsAboutAccounts(RingProblem problem) =>
-        Array.IndexOf(AccountFaults, ProblemKind.Of(problem.Problem)) >= 0
-        && !problem.Fix.Contains("password rotate", StringComparison.Ordinal)
-        && !problem.Fix.Contains("membersOnly", StringComparison.Ordinal);
 
     /// <param name="now">The machine's clock.</param>
     /// <param name="interval">The time since the last step was at least this.</param>
