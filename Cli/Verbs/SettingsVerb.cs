@@ -196,10 +196,20 @@ internal static class SettingsVerb
         }
     }
 
+    /// <summary>A value as operators type it.</summary>
+    internal static string Shown(string name, string? value) =>
+        (name, value) switch
+        {
+            (_, null) => "(secret)",
+            (RingSettings.SecondSource, "true") => "on",
+            (RingSettings.SecondSource, "false") => "off",
+            _ => value,
+        };
+
     private static void Write(TextWriter output, SettingsReport report, bool dryRun)
     {
         foreach (var (name, value) in report.Values)
-            output.WriteLine($"{name.PadRight(report.Values.Keys.Max(key => key.Length))}  {value ?? "(secret)"}");
+            output.WriteLine($"{name.PadRight(report.Values.Keys.Max(key => key.Length))}  {Shown(name, value)}");
         output.WriteLine(report.Values.Count == 0 ? "The ring has no settings of its own.\n" : "");
         foreach (var line in report.Checked)
             output.WriteLine(line);

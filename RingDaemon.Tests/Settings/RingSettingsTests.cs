@@ -49,7 +49,7 @@ public sealed class RingSettingsTests : IDisposable
     [InlineData("trustedProxies=10.5", "four numbers")]
     [InlineData("trustedProxies=::/0", "any visitor")]
     [InlineData("alertAddresses=ops", "not an email address")]
-    [InlineData("secondSource=maybe", "database:secondSource must be true or false")]
+    [InlineData("secondSource=maybe", "database:secondSource must be on or off")]
     [InlineData("alertAfterSeconds=soon", "0 to 3600")]
     [InlineData("alertPingUrl=hc.example/secret", "begins with https://")]
     [InlineData("alertPingUrl=/secret", "begins with https://")]
@@ -73,6 +73,15 @@ public sealed class RingSettingsTests : IDisposable
         );
         node.Use(shared is null ? RingSettings.Empty : Set(RingSettings.Empty, $"secondSource={shared}"));
         Assert.Equal(isOn, node.UsesSecondSource());
+    }
+
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public void The_second_source_is_shown_as_it_is_typed(string typed)
+    {
+        var stored = Set(RingSettings.Empty, $"secondSource={typed}").ValuesOf(RingSettings.SecondSource)[RingSettings.OnlyValue];
+        Assert.Equal(typed, Connect.Cli.Verbs.SettingsVerb.Shown($"{RingSettingName.Parse("secondSource")}", stored));
     }
 
     [Fact]

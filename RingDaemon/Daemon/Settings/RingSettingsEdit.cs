@@ -186,7 +186,7 @@ public static class RingSettingsEdit
         foreach (var fault in BackupSettings.In(changed).Faults())
             yield return fault;
         foreach (var group in Switches.Where(group => changed.ValuesOf(group).Values.Any(value => !bool.TryParse(value, out _))))
-            yield return $"{group} must be true or false";
+            yield return $"{group} must be {(group == RingSettings.SecondSource ? "on or off" : "true or false")}";
         if (!mail.IsEmpty && !mail.ContainsKey("host"))
             yield return "mail:host is missing. To send no email, unset mail";
         if (mail.ContainsKey("password") && !mail.ContainsKey("account"))
