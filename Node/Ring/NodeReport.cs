@@ -99,6 +99,9 @@ public sealed record NodeReport
     /// data.</summary>
     public bool Draining { get; init; }
 
+    /// <summary>It is new or back from maintenance since less than a minute, and has not served yet.</summary>
+    public bool JoinsAsPlanned { get; init; }
+
     /// <summary>What it does when it sees less than a majority.</summary>
     [JsonConverter(typeof(OptionalWordConverter<MinorityPolicy>))]
     public MinorityPolicy? Minority { get; init; }

@@ -122,6 +122,10 @@ public sealed record NodeStatus
     /// data.</summary>
     public bool Draining { get; init; }
 
+    /// <inheritdoc cref="NodeReport.JoinsAsPlanned"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool JoinsAsPlanned { get; init; }
+
     /// <summary>What it does when it sees less than a majority; null if it does not answer.</summary>
     [JsonConverter(typeof(OptionalWordConverter<MinorityPolicy>))]
     public MinorityPolicy? Minority { get; init; }

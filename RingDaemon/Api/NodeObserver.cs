@@ -21,6 +21,8 @@ public sealed class NodeObserver(
     IHostApplicationLifetime lifetime
 )
 {
+    private readonly PlannedJoin _planned = new(settings.Clock);
+
     /// <summary>The report about this node.</summary>
     /// <param name="withPosition">Reads the position of its server.</param>
     /// <param name="cancel">Ends the call.</param>
@@ -46,6 +48,7 @@ public sealed class NodeObserver(
         report = await findings.AddToAsync(report with { Minority = settings.Minority, Purged = own.Logs?.Purged.Count }, cancel);
         return report with
         {
+            JoinsAsPlanned = _planned.Judge(report, join is { IsNew: true, HasJoined: true }),
             Acknowledge = settings.Posts.Acknowledge,
             UsesSecondSource = settings.UsesSecondSource(),
             SecondSource = second.Running,

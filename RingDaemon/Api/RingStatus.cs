@@ -60,6 +60,7 @@ public static class RingStatus
             Why = answer?.Why ?? (lost ? "it is off, stopped or frozen, or the network to it is broken" : "its daemon does not answer"),
             ReadOnly = answer?.ReadOnly,
             Draining = answer?.Draining ?? false,
+            JoinsAsPlanned = answer?.JoinsAsPlanned ?? false,
             Zone = facts.Zone,
             Acknowledge = answer?.Acknowledge,
             Minority = answer?.Minority,
@@ -162,6 +163,11 @@ public static class RingStatus
         var present = me with { InLoadBalancer = known.InLoadBalancer, Logs = known.Logs };
         return ring with { Nodes = [.. ring.Nodes.Select(n => n == known ? present : n)] };
     }
+
+    /// <summary>The nodes that served before a planned join still form a ring. The joining node gets no posts until it is a part of
+    /// it.</summary>
+    public static bool IsClosedBesidesJoins(this RingReport report) =>
+        report.Nodes.Any(n => n.JoinsAsPlanned) && IsClosed([.. report.Nodes.Where(n => !n.JoinsAsPlanned)]);
 
     private static bool IsClosed(IReadOnlyList<NodeStatus> nodes) =>
         RingLinks.AreClosed(

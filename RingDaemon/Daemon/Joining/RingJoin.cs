@@ -39,6 +39,9 @@ public sealed partial class RingJoin(
     /// <summary>The node has joined. From now on, <see cref="RingAgent.Report"/> has its state.</summary>
     public bool HasJoined { get; private set; }
 
+    /// <summary>It was in no ring before this daemon's start, unlike a node that has lost its data.</summary>
+    public bool IsNew { get; private set; }
+
     /// <summary>What it does or waits for, as text.</summary>
     public string Doing { get; private set; } = "waiting for its own database server";
 
@@ -117,6 +120,7 @@ public sealed partial class RingJoin(
         }
         else
         {
+            IsNew = state.Ring.Current is null;
             Report("asking to join the ring");
             while (true)
             {
