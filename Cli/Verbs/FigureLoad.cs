@@ -22,20 +22,14 @@ internal static class FigureLoad
             throw new UsageException($"{option.Name} has no effect on the figures of 2012. They use rings and loads of their own.");
     }
 
-    public static async Task<int> RunAsync(
-        ParseResult parse,
-        IReadOnlyList<Figure> figures,
-        TimeSpan during,
-        int port,
-        string folder,
-        CancellationToken cancel
-    )
+    public static async Task<int> RunAsync(ParseResult parse, EvaluationPlan plan, int port, string folder, CancellationToken cancel)
     {
+        var figures = plan.Figures;
         var output = parse.InvocationConfiguration.Output;
         var provenance = Provenance.Now(LoadVerb.CommandOf(parse));
-        output.WriteLine($"The load with HTTP takes {during.TotalSeconds:0} s in total. Ctrl-C ends the test and writes the report.");
-        var run = new EvaluationRun(port, during, output, LoadVerb.IsTerminal(output));
-        var result = await run.RunAsync(figures, cancel);
+        output.WriteLine($"The load with HTTP takes {plan.During.TotalSeconds:0} s in total. Ctrl-C ends the test and writes the report.");
+        var run = new EvaluationRun(port, plan, output, LoadVerb.IsTerminal(output));
+        var result = await run.RunAsync(cancel);
         var name = figures.Count == 1 ? figures[0].Name : Figure.Everything;
         var report = new EvaluationReport($"{name}-{provenance.At:yyyyMMdd-HHmmss}", provenance, figures, result);
         var page = await report.SaveAsync(folder);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Connect.Cli.Output;
+using Connect.LoadTests.Evaluation;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.ScenarioFiles;
 using Connect.LoadTests.ScenarioFiles.Syntax;
@@ -18,7 +19,6 @@ internal sealed class LoadOptions
             "Start this many requests, or iterations of a scenario file, per second, without waiting for earlier ones"
         ),
         _rampTo = Number("--ramp-to", "RATE", "Change the rate evenly, so that it reaches this value at the end"),
-        _warmUp = Number("--warm-up", "SECONDS", "Requests in the first seconds are sent, but not counted", 5),
         _maxP99 = Number("--max-p99", "MS", "Fail if the 99th percentile of the latency is higher"),
         _maxFailed = Number("--max-failed", "PERCENT", "Fail if more requests fail", 0);
 
@@ -37,7 +37,9 @@ internal sealed class LoadOptions
 
     public Option<double?> During { get; } = Number("--during", "SECONDS", "Length of the test without the warm-up", 60);
 
-    public IReadOnlyList<Option> All => [_inject, _rampTo, _keepConstant, During, _warmUp, _maxP99, _maxFailed];
+    public Option<double?> WarmUp { get; } = Number("--warm-up", "SECONDS", "Requests in the first seconds are sent, but not counted", 5);
+
+    public IReadOnlyList<Option> All => [_inject, _rampTo, _keepConstant, During, WarmUp, _maxP99, _maxFailed];
 
     public static TimeSpan Seconds(ParseResult parse, Option<double?> option) => TimeSpan.FromSeconds(parse.GetValue(option)!.Value);
 
@@ -45,7 +47,7 @@ internal sealed class LoadOptions
     /// <exception cref="UsageException">The options contradict each other, or nothing would be measured.</exception>
     public Func<Scenario, Scenario> For(BoardScenario scenario, ParseResult parse)
     {
-        var (warmUp, length) = (Seconds(parse, _warmUp), Seconds(parse, During));
+        var (warmUp, length) = (Seconds(parse, WarmUp), Seconds(parse, During));
         var rate = parse.GetValue(_inject) ?? scenario.Rate;
         var part = Part(parse, rate, length);
         LoadSimulation[] load = parse.GetValue(_rampTo) is null
@@ -59,7 +61,7 @@ internal sealed class LoadOptions
     /// <exception cref="UsageException">The options contradict each other, or nothing would be measured.</exception>
     public Func<Scenario, Scenario> For(ScenarioFile file, ParseResult parse)
     {
-        var warmUp = IsGiven(_warmUp) ? Seconds(parse, _warmUp) : file.WarmUp;
+        var warmUp = Given(parse, WarmUp) ?? file.WarmUp;
         var length = LengthOf(file, parse);
         var load =
             IsGiven(_inject) || IsGiven(_rampTo) || IsGiven(_keepConstant) || length == TimeSpan.Zero
@@ -72,8 +74,19 @@ internal sealed class LoadOptions
         bool IsGiven(Option option) => parse.GetResult(option) is { Implicit: false };
     }
 
-    public TimeSpan LengthOf(ScenarioFile file, ParseResult parse) =>
-        parse.GetResult(During) is { Implicit: false } ? Seconds(parse, During) : file.Length;
+    /// <summary>The figures of 2012 have default lengths of their own.</summary>
+    /// <exception cref="UsageException">Nothing would be measured.</exception>
+    public EvaluationPlan For(IReadOnlyList<Figure> figures, ParseResult parse)
+    {
+        var usual = EvaluationPlan.Of(figures);
+        var plan = usual with { During = Given(parse, During) ?? usual.During, WarmUp = Given(parse, WarmUp) ?? usual.WarmUp };
+        return plan.During > TimeSpan.Zero ? plan : throw new UsageException("With --during 0, no request would be measured.");
+    }
+
+    public TimeSpan LengthOf(ScenarioFile file, ParseResult parse) => Given(parse, During) ?? file.Length;
+
+    private static TimeSpan? Given(ParseResult parse, Option<double?> option) =>
+        parse.GetResult(option) is { Implicit: false } ? Seconds(parse, option) : null;
 
     private static Option<double?> Number(string name, string unit, string description, double? usual = null)
     {

@@ -43,7 +43,7 @@ internal static partial class LoadVerb
                 [
                     "FILE: Your own scenario, in YAML or JSON (docs/operate/load-scenarios.md).",
                     .. BoardScenario.All.Select(s => $"{s.Name}: {s.Description} {s.Rate} requests per second."),
-                    $"{Figure.Everything}: All figures of the report of 2012, on new rings.",
+                    $"{Figure.Everything}: All figures of the report of 2012, on a new ring, with a longer load and warm-up by default.",
                     .. Figure.All.Select(f => $"{f.Name}: {f.Description}"),
                 ]
             ),
@@ -69,8 +69,9 @@ internal static partial class LoadVerb
         };
         var port = new Option<int?>("--port")
         {
-            Description = $"Port of the new rings for the figures of 2012 (default: {FigureLoad.DefaultPort})",
+            Description = $"Port of the new ring for the figures of 2012 (default: {FigureLoad.DefaultPort})",
         };
+        var onlyHttp = new Option<bool>("--only-http") { Description = "Measure the figures of 2012 without their loads with SQL" };
         var results = new Option<string>("--out")
         {
             Description = "Folder for the report",
@@ -84,7 +85,7 @@ internal static partial class LoadVerb
             data,
             tokenFile,
         };
-        foreach (var option in load.All.Concat([check, from, port, results]))
+        foreach (var option in load.All.Concat([check, from, port, onlyHttp, results]))
             command.Add(option);
         Examples.Add(
             command,
@@ -93,7 +94,7 @@ internal static partial class LoadVerb
             ("./connect load read --target https://board.example --max-p99 200", "fail if 1 in 100 pages takes longer than 200 ms"),
             ("./connect load loadtests/examples/forms.yaml", "run a scenario from a file"),
             ("./connect load my-scenario.yaml --check", "only look for mistakes in a file"),
-            ($"./connect load {Figure.Everything}", "repeat the evaluation of 2012, in about seven minutes"),
+            ($"./connect load {Figure.Everything}", "repeat the evaluation of 2012, in about a quarter of an hour"),
             ($"./connect load {Figure.Everything} --during 1200", "the same with more exact values")
         );
         command.SetAction(
@@ -102,12 +103,15 @@ internal static partial class LoadVerb
                 var (name, folder, output) = (parse.GetValue(scenario)!, parse.GetValue(results)!, parse.InvocationConfiguration.Output);
                 if (Figure.Find(name) is { Count: > 0 } figures)
                 {
-                    FigureLoad.Refuse(parse, except: [load.During, port, results]);
+                    FigureLoad.Refuse(parse, except: [load.During, load.WarmUp, port, onlyHttp, results]);
                     var first = parse.GetValue(port) ?? FigureLoad.DefaultPort;
-                    return await FigureLoad.RunAsync(parse, figures, LoadOptions.Seconds(parse, load.During), first, folder, cancel);
+                    var evaluation = load.For(figures, parse) with { SendsSql = !parse.GetValue(onlyHttp) };
+                    return await FigureLoad.RunAsync(parse, evaluation, first, folder, cancel);
                 }
                 if (parse.GetValue(port) is not null)
                     throw new UsageException("--port is only for the figures of 2012. Use --data or --target to name the board.");
+                if (parse.GetValue(onlyHttp))
+                    throw new UsageException("--only-http is only for the figures of 2012.");
                 if (parse.GetValue(target) is not null && parse.GetValue(data) is not null)
                     throw new UsageException("--target and --data cannot be used together. Use one of them to name the board.");
                 if (BoardScenario.All.FirstOrDefault(s => s.Name == name) is { } chosen)
@@ -224,6 +228,7 @@ internal static partial class LoadVerb
         if (report.Result.Ledger is { } ledger)
             output.WriteLine(
                 $"{ledger.Acknowledged} posts acknowledged, {ledger.Lost.Count} missing. Compared: {string.Join(", ", ledger.Nodes)}."
+                    + (report.Result.Load.WarmUpSeconds > 0 ? " This includes the posts of the warm-up." : "")
             );
         output.WriteLine($"Report: {page}");
     }

@@ -42,6 +42,70 @@ public sealed class EvaluationReportTests : IDisposable
     }
 
     [Fact]
+    public void Pages_a_second_count_only_the_pages_that_arrived_during_their_load()
+    {
+        var figure = Figure.Find("figure-14")[0];
+        var (second, due) = (TimeSpan.FromSeconds(1), Clock.After(0, TimeSpan.FromSeconds(1.5)));
+        var page = new Sample("topic", due, due, due, Outcome.Ok, "");
+        Sample[] others =
+        [
+            page with
+            {
+                Step = "post",
+            },
+            page with
+            {
+                Outcome = Outcome.Failed,
+            },
+            page with
+            {
+                Completed = Clock.After(due, second),
+            },
+        ];
+        var report = Report([With(4, [.. Enumerable.Repeat(page, 260), .. others]), With(1, others)]);
+        Assert.Equal("3.6", report.Values.Single(v => v.Name == "pages a second: four nodes ÷ one node").Measured);
+        Assert.Equal("360", report.Values.Single(v => v.Name == "ring of 4, 100 users: pages a second").Measured);
+        Assert.Equal([100.0, 360.0], report.ChartsOf(figure).Last().Lines.Single(line => line.Name == "100 users").Values);
+
+        FigureRun With(int nodes, Sample[] more)
+        {
+            var run = Run(figure, nodes);
+            return run with
+            {
+                Result = run.Result with { Load = run.Result.Load with { Samples = [.. run.Result.Load.Samples, .. more] } },
+            };
+        }
+    }
+
+    [Fact]
+    public void Each_board_is_warmed_up_with_every_kind_of_load_and_figure_14_has_the_same_time_alone_or_with_others()
+    {
+        var (all, alone) = (EvaluationPlan.Of(Figure.All), EvaluationPlan.Of(Figure.Find("figure-14")));
+        Assert.Equal(Figure.All.Select(figure => figure.People).Distinct(), all.WarmUpsOf(4).Select(load => load.People));
+        Assert.Equal(4 * EvaluationPlan.UsualWarmUp.TotalSeconds, all.WarmUpsOf(4).Sum(load => load.Length.TotalSeconds));
+        Assert.Equal(alone.LengthOf(alone.Figures[0]), all.LengthOf(alone.Figures[0]));
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(400)]
+    public void Members_send_ten_posts_a_second_however_fast_the_board_is(int rate)
+    {
+        var pace = new PostPace(Figure.Members);
+        Assert.Equal(30, Enumerable.Range(0, 3 * rate).Count(i => pace.IsPost(i, Clock.After(0, TimeSpan.FromSeconds((double)i / rate)))));
+    }
+
+    [Fact]
+    public async Task The_report_of_a_load_explains_its_warm_up_and_draws_the_slowest_below_the_other_lines()
+    {
+        var result = Run(Figure.All[0], 1).Result;
+        var report = new LoadReport("mixed", Source, result with { Load = result.Load with { WarmUpSeconds = 5 } });
+        var page = await File.ReadAllTextAsync(await report.SaveAsync(_temporary.Path));
+        Assert.Matches("(?s)a warm-up of 5 s.*including those of the warm-up", page);
+        Assert.Matches("(?s)<polyline class=\"band\".*<polyline class=\"b\"", page);
+    }
+
+    [Fact]
     public async Task A_run_that_was_stopped_before_the_first_load_has_a_page_with_the_numbers_of_2012()
     {
         var page = await PageAsync([]);
@@ -142,13 +206,12 @@ public sealed class EvaluationReportTests : IDisposable
             .Create(figure.Name, _ => Task.FromResult(Response.Ok()))
             .WithLoad([.. figure.Clients.Select(clients => LoadSimulation.KeepConstant(clients, part))]);
         var result = LoadSummary.Of(load, [.. samples], 0, Clock.After(0, figure.Clients.Count * part), 0);
-        var scenario = new BoardScenario(figure.Name, figure.Description, 0, figure.PostEvery, SignedIn: false);
         return new(
             figure.Name,
             nodes,
             figure.Clients,
             part,
-            new(scenario, "", result, new(1, [], [], 0, 0, 0, 0), null, Stopped: false),
+            new(figure.People, "", result, new(1, [], [], 0, 0, 0, 0), null, Stopped: false),
             figure.StopsNode ? new([Traffic(1, 2, 1), Traffic(3, 0, 3)], Before: 1, TakeOver: 0.2) : null,
             figure.ComparesServers ? new([Check(5, 5), Check(9, 8)], EqualAfter: 0.1) : null
         );

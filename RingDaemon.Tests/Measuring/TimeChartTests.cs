@@ -25,6 +25,14 @@ public sealed class TimeChartTests
     }
 
     [Fact]
+    public void Labels_are_placed_in_percent_and_missing_values_are_left_out()
+    {
+        var chart = new TimeChart("Seconds", [0, 1, 2], new ChartLine("reported", "a", [double.NaN, 1, double.NaN]));
+        Assert.Equal(["0%", "50%", "100%"], chart.Columns.Select(c => TimeChart.InPlot(c.X)));
+        Assert.Equal("505,10", chart.PointsOf(chart.Lines[0]));
+    }
+
+    [Fact]
     public void A_line_goes_from_the_first_to_the_last_second()
     {
         var chart = new TimeChart("Requests", [0, 30, 60], new("ok", "a", [10, 5, 0]), new("failed", "b", [0, 0, 0]));

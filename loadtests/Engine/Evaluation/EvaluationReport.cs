@@ -29,13 +29,13 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
     public string Method =>
         $"""
             The report "Connect: A Distributed Message Board" (2012) used virtual machines of the type t1.micro. Here, the nodes, the load
-            balancer and the load generator shared one machine, and the nodes were warmed up first.
+            balancer and the load generator shared one machine, and the nodes were warmed up with full load first.
             {Result.Processors}
             For figures 7 to 13, the report sent SQL with mysqlslap. Values that begin with "SQL" repeat this on the ring's database
             servers: every second query inserts a row, which is replicated, and the others read one. "HTTP" means
-            requests to the board, which are much more work: every second one (figure 14: every tenth) is a post that waits for its copy,
-            and the others are pages. No request is repeated by its client. The time for 100 requests is extrapolated from the mean
-            latency of each client in a shorter run.
+            requests to the board, which are much more work: every second one is a post that waits for its copy, and the others are
+            pages for guests. In figure 14, members read, and ten posts a second arrive. No request is repeated by its client. The time
+            for 100 requests is extrapolated from the mean latency of each client in a shorter run.
             {Result.WithoutSql}
             """.TrimEnd();
 
@@ -62,8 +62,9 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
 
     public IReadOnlyList<ComparedValue> Values => [.. Figures.SelectMany(ValuesOf)];
 
-    /// <summary>Empty if the figure was not measured.</summary>
-    public IReadOnlyList<FigureRun> RunsOf(Figure figure) => [.. Result.Runs.Where(run => run.Figure == figure.Name)];
+    /// <summary>The smallest ring first. Empty if the figure was not measured.</summary>
+    public IReadOnlyList<FigureRun> RunsOf(Figure figure) =>
+        [.. Result.Runs.Where(run => run.Figure == figure.Name).OrderBy(run => run.Nodes)];
 
     public IEnumerable<TimeChart> ChartsOf(Figure figure) => RunsOf(figure) is { Count: > 0 } runs ? figure.Charts(runs) : [];
 

@@ -25,26 +25,18 @@ public sealed record EvaluationResult(IReadOnlyList<FigureRun> Runs, string Proc
     public IReadOnlyList<Refusal> WarmUpRefusals { get; init; } = [];
 }
 
-/// <summary>Measures figures on new rings, one after the other, and deletes them.</summary>
-/// <param name="port">The port of each ring.</param>
-/// <param name="during">The length of all loads with HTTP together.</param>
+/// <summary>Measures figures on a new ring, from its largest size to its smallest, and deletes it.</summary>
+/// <param name="port">The port of the ring.</param>
+/// <param name="plan">What to measure.</param>
 /// <param name="output">Gets the progress.</param>
 /// <param name="terminal">True if a line can be overwritten.</param>
-public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, bool terminal)
+public sealed class EvaluationRun(int port, EvaluationPlan plan, TextWriter output, bool terminal)
 {
     /// <summary>The highest share of failed requests, with those after a node was killed. Above it, latencies mean nothing.</summary>
     private const double MaxFailed = 0.1;
 
-    /// <summary>The clients of each node during the warm-up. They are few, so that the compiler gets processor time.</summary>
-    private const int WarmUpClients = 4;
-
-    /// <summary>The least number of requests for each node. A method is optimized after 30 calls, and few requests render a page.</summary>
-    private const int WarmUpRequests = 1000;
-
-    private static readonly TimeSpan LongestWarmUp = TimeSpan.FromMinutes(2);
-
-    /// <summary>A new board needs about this much processor time to optimize the code of posts and pages. 4 s.</summary>
-    private static readonly TimeSpan WarmUpOfNode = TimeSpan.FromSeconds(4);
+    /// <summary>The clients of each node during the warm-up: enough for full load.</summary>
+    private const int WarmUpClients = 16;
 
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(5);
 
@@ -53,31 +45,33 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
 
     private readonly string _folder = Directory.CreateTempSubdirectory("connect-load-").FullName;
 
-    /// <param name="figures">What to measure.</param>
     /// <param name="stop">Ends the run. What was measured until then is returned.</param>
-    public async Task<EvaluationResult> RunAsync(IReadOnlyList<Figure> figures, CancellationToken stop)
+    public async Task<EvaluationResult> RunAsync(CancellationToken stop)
     {
-        using var shares = new ProcessorShares(port); // deletes its groups after the last ring was stopped
+        var figures = plan.Figures;
+        using var shares = new ProcessorShares(port); // deletes its groups after the ring was stopped
         var runs = new List<FigureRun>();
         var refusals = new List<Refusal>();
         var (slap, withoutSql) = figures.Any(f => f.SendsSql) ? FindSlap() : (null, null);
         string? fault = null;
         try
         {
-            foreach (var nodes in figures.SelectMany(f => f.Rings).Distinct().Order())
+            int[] sizes = [.. figures.SelectMany(f => f.Rings).Distinct().OrderDescending()];
+            var board = await StartAsync(sizes[0], stop);
+            refusals.AddRange(await WarmUpAsync(board, stop));
+            foreach (var nodes in sizes)
             {
-                var ring = await StartAsync(nodes, stop);
-                refusals.AddRange(await WarmUpAsync(ring, stop));
+                var ring = await ShrinkAsync(nodes, stop);
+                board = board with { Ring = ring };
                 // A node that was killed has lost its optimized code.
                 foreach (var figure in figures.Where(f => f.Rings.Contains(nodes)).OrderBy(f => f.StopsNode))
                 {
                     await output.WriteLineAsync($"{figure.Name}: {figure.Description}");
-                    var length =
-                        during * figure.Length / figures.Sum(f => f.AlsoUnthrottled ? 2 * f.Length : f.Length) / figure.Rings.Count;
-                    var unthrottled = figure.AlsoUnthrottled ? await MeasureAsync(figure, ring, shares: null, length, stop) : null;
+                    var length = plan.LengthOf(figure);
+                    var unthrottled = figure.AlsoUnthrottled ? await MeasureAsync(figure, board, shares: null, length, stop) : null;
                     if (unthrottled is not null && slap is not null)
                         unthrottled = unthrottled with { Sql = await SqlRun.RunAsync(slap, figure, ring, shares: null, stop) };
-                    runs.Add(await MeasureAsync(figure, ring, shares, length, stop) with { Unthrottled = unthrottled });
+                    runs.Add(await MeasureAsync(figure, board, shares, length, stop) with { Unthrottled = unthrottled });
                     if (!figure.SendsSql || slap is null)
                         continue;
                     await output.WriteLineAsync($"{figure.Name}: the same clients send SQL with {slap.Path}.");
@@ -89,7 +83,8 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
         {
             // Ctrl-C between two loads, or while a ring was started.
         }
-        catch (Exception e) when (e is MeasurementException or DatabaseUnavailableException or DbException or SocketException)
+        catch (Exception e)
+            when (e is MeasurementException or HttpRequestException or DatabaseUnavailableException or DbException or SocketException)
         {
             fault = e.Message;
         }
@@ -100,8 +95,10 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
         return new(runs, shares.Note, fault, stop.IsCancellationRequested) { WithoutSql = withoutSql, WarmUpRefusals = refusals };
     }
 
-    private static (SlapProgram? Program, string? WhyNone) FindSlap()
+    private (SlapProgram? Program, string? WhyNone) FindSlap()
     {
+        if (!plan.SendsSql)
+            return (null, "No SQL was sent, because only HTTP was asked for.");
         if (SlapProgram.Find(Environment.GetEnvironmentVariable("PATH")) is not { } slap)
             return (null, "No SQL was sent, because neither mariadb-slap nor mysqlslap is installed. Install the package mariadb-client.");
         return Environment.IsPrivilegedProcess
@@ -109,65 +106,77 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
             : (null, "No SQL was sent, because only root can create a table on the database servers. Use sudo.");
     }
 
-    /// <summary>Runs the board's code with all processors. On a slow machine, this takes longer.</summary>
-    private async Task<IEnumerable<Refusal>> WarmUpAsync(RingUnderTest ring, CancellationToken stop)
+    /// <summary>Gives the boards full load without limits. A throttled board would take many minutes to optimize its code.</summary>
+    private async Task<List<Refusal>> WarmUpAsync(LoadTarget board, CancellationToken stop)
     {
-        var nodes = ring.Nodes.Count;
-        await output.WriteLineAsync("Warming up the nodes");
-        using var warm = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var earliestEnd = Clock.After(Clock.Now, WarmUpOfNode * (nodes + 1));
-        var result = await BoardLoad.RunAsync(
-            new(ring.BoardUrl, ring.BoardToken, ring),
-            new("warm-up", "", Rate: 0, PostEvery: 2, SignedIn: false) { PostsOnce = true },
-            load =>
-                Scenario
-                    .Create(load.Name, context => SendAsync(load, context))
-                    .WithLoad(
-                        LoadSimulation.KeepConstant(1, WarmUpOfNode * nodes / 2), // the first page of a board takes seconds
-                        LoadSimulation.KeepConstant(WarmUpClients * nodes, LongestWarmUp)
-                    ),
-            TextWriter.Null,
-            terminal: false,
-            warm.Token
-        );
-        stop.ThrowIfCancellationRequested();
-        return result.Ledger is { Kept: false }
-            ? throw new MeasurementException("A post of the warm-up is missing on a node, or visible twice.")
-            : Refusal.Of($"warm-up of a ring of {nodes}", result.Load.Samples);
-
-        Task<Response> SendAsync(Scenario load, ScenarioContext context)
+        var nodes = board.Ring!.Nodes.Count;
+        var refusals = new List<Refusal>();
+        await output.WriteLineAsync($"Warming up the nodes for {(plan.WarmUp * nodes).TotalSeconds:0} s");
+        foreach (var (people, length) in plan.WarmUpsOf(nodes))
         {
-            if (context.Number >= WarmUpRequests * nodes && Clock.Now > earliestEnd)
-                warm.Cancel();
-            return load.Run(context);
+            var result = await BoardLoad.RunAsync(
+                board,
+                people,
+                load =>
+                    load.WithLoad(
+                        LoadSimulation.RampingConstant(1, WarmUpClients * nodes, length / 10), // the first page of a board takes seconds
+                        LoadSimulation.KeepConstant(WarmUpClients * nodes, length * 0.9)
+                    ),
+                TextWriter.Null,
+                terminal: false,
+                stop
+            );
+            stop.ThrowIfCancellationRequested();
+            if (result.Ledger is { Kept: false })
+                throw new MeasurementException("A post of the warm-up is missing on a node, or visible twice.");
+            refusals.AddRange(Refusal.Of("warm-up", result.Load.Samples));
         }
+        return refusals;
     }
 
-    /// <summary>Starts a ring in place of the last one.</summary>
-    private async Task<RingUnderTest> StartAsync(int nodes, CancellationToken cancel)
+    /// <summary>All loads read the topics that the ring has at its start, although each one adds a topic to the front page.</summary>
+    private async Task<LoadTarget> StartAsync(int nodes, CancellationToken cancel)
     {
-        await ConnectAsync(cancel, "down", "--wipe");
         await output.WriteLineAsync($"Starting a ring of {nodes} in {_folder}");
         await ConnectAsync(cancel, "up", "--nodes", $"{nodes}", "--port", $"{port}", "--demo", "--detach");
+        var ring = RingUnderTest.Open(_folder);
+        using var guest = new Browser(ring.BoardUrl, CommandTimeout);
+        return new(ring.BoardUrl, ring.BoardToken, ring) { Topics = await PageReaders.TopicsAsync(guest, ring.BoardUrl, cancel) };
+    }
+
+    /// <summary>Removes the last nodes. The others keep running, so they stay warm.</summary>
+    private async Task<RingUnderTest> ShrinkAsync(int nodes, CancellationToken cancel)
+    {
+        foreach (var node in RingUnderTest.Open(_folder).Nodes.Skip(nodes).Reverse())
+        {
+            await output.WriteLineAsync($"Removing {node.Name} from the ring");
+            await ConnectAsync(cancel, "leave", node.Name, "--yes");
+        }
         return RingUnderTest.Open(_folder);
     }
 
     private async Task<FigureRun> MeasureAsync(
         Figure figure,
-        RingUnderTest ring,
+        LoadTarget board,
         ProcessorShares? shares,
         TimeSpan length,
         CancellationToken stop
     )
     {
+        var ring = board.Ring!;
         NodeFailure? failure = null;
         ServerChecksums? checksums = null;
         var part = length / figure.Clients.Count;
         var result = await BoardLoad.RunAsync(
-            new(ring.BoardUrl, ring.BoardToken, ring),
-            new(figure.Name, figure.Description, Rate: 0, figure.PostEvery, SignedIn: false) { PostsOnce = true },
+            board,
+            figure.People with
+            {
+                Name = figure.Name,
+                Description = figure.Description,
+            },
             load =>
                 load.WithLoad([.. figure.Clients.Select(clients => LoadSimulation.KeepConstant(clients, part))])
+                    .WithStepsAsRequests()
                     .WithThresholds(Threshold.Failed(MaxFailed), Threshold.Wrong()),
             output,
             terminal,

@@ -20,7 +20,17 @@ public sealed record Figure(string Name, string Description)
     /// <summary>The name that stands for all figures.</summary>
     public const string Everything = "report-2012";
 
+    /// <summary>Enough users to keep four nodes busy.</summary>
+    private const int UsersForPages = 100;
+
     private static readonly int[] Growing = [50, 100, 150, 200, 250, 300, 350];
+
+    /// <summary>Every second request writes, like the queries of the report.</summary>
+    public static BoardScenario Guests { get; } = new("guests", "", Rate: 0, PostEvery: 2, SignedIn: false) { PostsOnce = true };
+
+    /// <summary>Pages of guests come from a cache, and every node stores every post. So only members who read show what more nodes
+    /// add.</summary>
+    public static BoardScenario Members { get; } = Guests with { Name = "members", PostEvery = 0, PostsPerSecond = 10, SignedIn = true };
 
     public static IReadOnlyList<Figure> All { get; } =
     [
@@ -100,19 +110,25 @@ public sealed record Figure(string Name, string Description)
                 new("until all were equal after the load", "within 10 s", "s", runs => runs[0].Checksums?.EqualAfter ?? double.NaN),
             ],
         },
-        new("figure-14", "10, 100 and 500 people read pages and write a few posts, on one to four nodes.")
+        new("figure-14", "10, 100 and 500 members read pages on one to four nodes, while 10 posts a second arrive.")
         {
             Original = "10, 100 and 500 users requested web pages from one to four instances.",
             Rings = [1, 2, 3, 4],
             Clients = [10, 100, 500],
-            PostEvery = 10,
-            Length = 9,
+            People = Members,
+            Length = 18,
             Numbers = [14],
-            Charts = runs => FigureCharts.Medians("Figure 14", runs),
+            Charts = runs =>
+                [
+                    .. FigureCharts.ByNodes("Figure 14: median latency in ms", runs, (run, users) => run.Median(users)),
+                    .. FigureCharts.ByNodes("Figure 14: pages a second", runs, (run, users) => run.PagesPerSecond(users)),
+                ],
             Values =
             [
                 new("median latency: 500 users ÷ 100 users", "linear (5)", "", runs => runs[0].Median(500) / runs[0].Median(100)),
-                new("median latency: one node ÷ four nodes", "linear (4)", "", runs => Median(runs, 1) / Median(runs, 4)),
+                new("median latency: one node ÷ four nodes", "linear (4)", "", runs => Median(runs, 1, 500) / Median(runs, 4, 500)),
+                new("pages a second: four nodes ÷ one node", "not stated", "", runs => Pages(runs, 4) / Pages(runs, 1)),
+                .. Enumerable.Range(1, 4).SelectMany(SpeedOf),
             ],
         },
     ];
@@ -126,8 +142,8 @@ public sealed record Figure(string Name, string Description)
     /// <summary>Numbers of clients, one after the other. A client sends one request after the other.</summary>
     public required IReadOnlyList<int> Clients { get; init; }
 
-    /// <inheritdoc cref="BoardScenario.PostEvery"/>
-    public int PostEvery { get; init; } = 2;
+    /// <summary>What its clients do: <see cref="Guests"/> or <see cref="Members"/>.</summary>
+    public BoardScenario People { get; init; } = Guests;
 
     /// <summary>The length of its load in relation to the other figures.</summary>
     public required int Length { get; init; }
@@ -157,6 +173,15 @@ public sealed record Figure(string Name, string Description)
     public static IReadOnlyList<Figure> Find(string scenario) =>
         scenario == Everything ? All : [.. All.Where(figure => figure.Name == scenario)];
 
+    /// <summary>The sum of the lengths of these figures' loads.</summary>
+    public static int LengthOf(IEnumerable<Figure> figures) => figures.Sum(f => f.AlsoUnthrottled ? 2 * f.Length : f.Length);
+
+    private static ReportedValue[] SpeedOf(int nodes) =>
+        [
+            new($"ring of {nodes}, {UsersForPages} users: pages a second", "not stated", "", runs => Pages(runs, nodes)),
+            new($"ring of {nodes}, {UsersForPages} users: median latency", "not stated", "ms", runs => Median(runs, nodes, UsersForPages)),
+        ];
+
     private static ReportedValue[] TimesOf(int clients, string reported)
     {
         var (queries, requests) = ($"SQL: 100 queries of each of {clients} clients", $"100 requests of each of {clients} clients, average");
@@ -174,6 +199,9 @@ public sealed record Figure(string Name, string Description)
 
     private static ServerChecksums? OfSql(IReadOnlyList<FigureRun> runs) => runs[0].Sql?.Checksums;
 
-    private static double Median(IReadOnlyList<FigureRun> runs, int nodes) =>
-        runs.FirstOrDefault(run => run.Nodes == nodes)?.Median(500) ?? double.NaN;
+    private static double Median(IReadOnlyList<FigureRun> runs, int nodes, int users) =>
+        runs.FirstOrDefault(run => run.Nodes == nodes)?.Median(users) ?? double.NaN;
+
+    private static double Pages(IReadOnlyList<FigureRun> runs, int nodes) =>
+        runs.FirstOrDefault(run => run.Nodes == nodes)?.PagesPerSecond(UsersForPages) ?? double.NaN;
 }

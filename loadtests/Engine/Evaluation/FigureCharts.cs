@@ -47,12 +47,13 @@ internal static class FigureCharts
         return Of(title, " s", nodes, checks.Select(c => ((int)c.Second, nodes.Select(n => (double)c.Servers[n].Posts).ToArray())));
     }
 
-    public static IEnumerable<TimeChart> Medians(string title, IReadOnlyList<FigureRun> runs) =>
+    /// <param name="value">Gets a run and a number of users.</param>
+    public static IEnumerable<TimeChart> ByNodes(string title, IReadOnlyList<FigureRun> runs, Func<FigureRun, int, double> value) =>
         Of(
-            $"{title}: median latency in ms, by number of nodes",
+            $"{title}, by number of nodes",
             "",
             [.. runs[0].Clients.Select(users => $"{users} users")],
-            runs.Select(run => (run.Nodes, run.Clients.Select(run.Median).ToArray()))
+            runs.Select(run => (run.Nodes, run.Clients.Select(users => value(run, users)).ToArray()))
         );
 
     /// <param name="points">Places on the horizontal axis, each with one value for each line. Those without a value are left out.</param>

@@ -17,8 +17,6 @@ public sealed record FigurePicture(int Number, IReadOnlyList<TimeChart> Charts, 
 
     public string Svg()
     {
-        if (Values.Count == 0)
-            return ChartImage.Of(Charts);
         ComparedValue[] rows = [new("", "", "report of 2012", "here"), .. Values];
         var table = rows.Select((value, row) => Row(value, (row + 1) * RowHeight, row == 0 ? "head" : ""));
         return ChartImage.Of(Charts, string.Concat(table), (rows.Length + 1) * RowHeight);

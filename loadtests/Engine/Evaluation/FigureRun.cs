@@ -47,8 +47,17 @@ public sealed record FigureRun(
     /// <summary>The number of requests that were refused or failed after a node was killed.</summary>
     public int FailedAfterKill => Result.Load.Samples.Count(s => IsAfterKill(s) && Refusal.IsRefused(s));
 
-    /// <summary>The median latency with this number of clients, in ms; NaN if they sent no requests.</summary>
-    public double Median(int clients) => new Percentiles(Of(clients).Select(s => s.Latency))[50];
+    /// <summary>The median latency of pages with this number of clients, in ms; NaN if they requested none.</summary>
+    public double Median(int clients) => new Percentiles(Of(clients).Where(IsPage).Select(s => s.Latency))[50];
+
+    /// <summary>The pages that arrived in a second, while this number of clients sent requests; NaN if they sent none. Posts and errors
+    /// do not count, nor do the answers that arrive after the load.</summary>
+    public double PagesPerSecond(int clients) =>
+        Of(clients).Any()
+            ? Result.Load.Samples.Count(s =>
+                IsPage(s) && s.Outcome == Outcome.Ok && Clients.ElementAtOrDefault(PartAt(s.Completed)) == clients
+            ) / Part.TotalSeconds
+            : double.NaN;
 
     /// <summary>How long a client needs for 100 requests, in seconds: the average, the fastest and the slowest client; NaN if they sent no
     /// requests. It is computed from the mean latency of each client, so a run can be shorter.</summary>
@@ -58,13 +67,12 @@ public sealed record FigureRun(
         return seconds.Length == 0 ? [double.NaN, double.NaN, double.NaN] : [seconds.Average(), seconds.Min(), seconds.Max()];
     }
 
+    private static bool IsPage(Sample sample) => sample.Step != BoardScenario.PostStep;
+
     private bool IsAfterKill(Sample sample) => sample.Completed >= Failure?.KilledAt;
 
-    private IEnumerable<Sample> Of(int clients)
-    {
-        var samples = Result.Load.Samples;
-        return samples.Where(s => Clients[Math.Min(Clients.Count - 1, PartOf(s))] == clients);
+    private IEnumerable<Sample> Of(int clients) =>
+        Result.Load.Samples.Where(s => Clients[Math.Min(Clients.Count - 1, PartAt(s.Due))] == clients);
 
-        int PartOf(Sample sample) => (int)(Clock.Milliseconds(samples[0].Due, sample.Due) / Part.TotalMilliseconds);
-    }
+    private int PartAt(long time) => (int)(Clock.Milliseconds(Result.Load.Samples[0].Due, time) / Part.TotalMilliseconds);
 }

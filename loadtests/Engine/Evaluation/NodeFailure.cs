@@ -12,7 +12,8 @@ namespace Connect.LoadTests.Evaluation;
 /// before.</param>
 public sealed record NodeFailure(IReadOnlyList<IReadOnlyDictionary<string, NodeTraffic>> Seconds, int Before, double? TakeOver)
 {
-    public const string Victim = "n2";
+    /// <summary>The last node of a ring of three. It is the next one to be removed, so no later load finds it cold.</summary>
+    public const string Victim = "n3";
 
     /// <summary>When the node was killed, as a time stamp of <see cref="Clock"/>; null if the run ended before.</summary>
     [JsonIgnore]

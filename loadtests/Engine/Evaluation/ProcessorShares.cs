@@ -7,8 +7,9 @@ namespace Connect.LoadTests.Evaluation;
 /// <param name="port">The ring's port, which makes the names of the groups unique.</param>
 public sealed class ProcessorShares(int port) : IDisposable
 {
-    /// <summary>Percent of all cores for each node. Four nodes get 80 %. The load balancer and the load generator use the rest.</summary>
-    private const int Share = 20;
+    /// <summary>Percent of all cores for each node. Four nodes get 60 %. With more, the load balancer and the load generator, which use
+    /// the rest, would limit the largest ring.</summary>
+    private const int Share = 15;
 
     /// <summary>The same for a database server that gets SQL. There are at most three, and their load generator needs little.</summary>
     private const int ServerShare = 30;

@@ -78,6 +78,7 @@ public static class BoardLoad
         var (topic, readers) = await PrepareAsync(http, target, scenario, stop);
         using var _ = readers;
         var ledger = new Ledger();
+        var pace = new PostPace(scenario);
         var posts = new PostingClient(http, topic, ledger) { Repeats = !scenario.PostsOnce };
         var (result, stopped) = await MeasureAsync(Scenario.Create(scenario.Name, RequestAsync), load, output, terminal, stop, meanwhile);
         var measured = new BoardLoadResult(scenario, target.Url, result, null, null, stopped);
@@ -86,8 +87,8 @@ public static class BoardLoad
             : measured;
 
         Task<Response> RequestAsync(ScenarioContext context) =>
-            readers is null || (scenario.HasPosts && context.Number % scenario.PostEvery == 0)
-                ? context.StepAsync("post", () => posts.PostAsync(LedgerJudge.NewToken()))
+            readers is null || pace.IsPost(context.Number, Clock.Now)
+                ? context.StepAsync(BoardScenario.PostStep, () => posts.PostAsync(LedgerJudge.NewToken()))
                 : readers.ReadAsync(context);
     }
 

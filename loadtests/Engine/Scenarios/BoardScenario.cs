@@ -10,6 +10,9 @@ namespace Connect.LoadTests.Scenarios;
 /// <param name="SignedIn">True if the readers have accounts.</param>
 public sealed record BoardScenario(string Name, string Description, double Rate, int PostEvery, bool SignedIn)
 {
+    /// <summary>The name of the step that posts.</summary>
+    public const string PostStep = "post";
+
     public static IReadOnlyList<BoardScenario> All { get; } =
     [
         new("post", "People post in one topic.", Rate: 50, PostEvery: 1, SignedIn: false),
@@ -21,7 +24,10 @@ public sealed record BoardScenario(string Name, string Description, double Rate,
     /// <summary>True if a post is sent only once, and gets <see cref="Posting.PostingClient.Timeout"/> for its answer.</summary>
     public bool PostsOnce { get; init; }
 
-    public bool HasPosts => PostEvery > 0;
+    /// <summary>If it is above 0, it replaces <see cref="PostEvery"/>: a faster board gets more reads, but no more posts.</summary>
+    public int PostsPerSecond { get; init; }
+
+    public bool HasPosts => PostEvery > 0 || PostsPerSecond > 0;
 
     public bool HasReaders => PostEvery != 1;
 }
@@ -30,4 +36,8 @@ public sealed record BoardScenario(string Name, string Description, double Rate,
 /// <param name="Url">The address of the load balancer, or of one board.</param>
 /// <param name="Token">An administrator's token, to which no limits apply. Null if there is none; then nobody can post.</param>
 /// <param name="Ring">The ring, if it runs on this machine.</param>
-public sealed record LoadTarget(string Url, string? Token, RingUnderTest? Ring);
+public sealed record LoadTarget(string Url, string? Token, RingUnderTest? Ring)
+{
+    /// <summary>The paths of the topics that people read; null for those on the front page.</summary>
+    public IReadOnlyList<string>? Topics { get; init; }
+}

@@ -15,9 +15,6 @@ public static class ChartImage
         Left = 60,
         LegendWidth = 190;
 
-    /// <summary>A line with more values has no dots.</summary>
-    private const int MostDots = 12;
-
     /// <summary>The image has its own background, because a dark page can be shown on a system with light colors. The lines also differ in
     /// their dashes, because they often cover each other.</summary>
     private const string Css = """
@@ -67,17 +64,10 @@ public static class ChartImage
 
     private static string Line(TimeChart chart, ChartLine line)
     {
-        var points = chart
-            .PointsOf(line)
-            .Split(' ')
-            .Select(point => point.Split(','))
-            .Zip(line.Values, (point, value) => (X: double.Parse(point[0]), Y: double.Parse(point[1]), Value: value))
-            .Where(point => double.IsFinite(point.Value))
-            .ToArray();
         if (line.Style == ReportStyle)
-            return string.Concat(points.Select(p => Mark(p.X, p.Y) + Text(p.X - 12, p.Y - 6, $"{p.Value:0.##}", "end")));
-        var dots = points.Length > MostDots ? [] : points.Select(p => $"<circle cx='{p.X:0.#}' cy='{p.Y:0.#}' r='3.5'/>");
-        return $"<polyline points='{string.Join(' ', points.Select(p => $"{p.X:0.#},{p.Y:0.#}"))}'/>{string.Concat(dots)}";
+            return string.Concat(chart.PlacesOf(line).Select(p => Mark(p.X, p.Y) + Text(p.X - 12, p.Y - 6, $"{p.Value:0.##}", "end")));
+        var dots = chart.DotsOf(line).Select(p => $"<circle cx='{p.X:0.#}' cy='{p.Y:0.#}' r='3.5'/>");
+        return $"<polyline points='{chart.PointsOf(line)}'/>{string.Concat(dots)}";
     }
 
     private static string Mark(double x, double y) => $"<path d='M{x - 8:0.#} {y:0.#}l8 -8l8 8l-8 8z' fill='currentColor'/>";

@@ -36,9 +36,9 @@ public sealed record LoadReport(string Name, Provenance Provenance, BoardLoadRes
                 new(
                     "Latency, ms",
                     times,
+                    Line("slowest", "band", s => s.Max),
                     Line("median", "a", s => s.P50),
-                    Line("99th percentile", "b", s => s.P99),
-                    Line("slowest", "c", s => s.Max)
+                    Line("99th percentile", "b", s => s.P99)
                 ),
             ];
         }

@@ -24,7 +24,7 @@ internal sealed partial class PageReaders : IDisposable
     private static readonly TimeSpan SignUpPause = TimeSpan.FromSeconds(2);
 
     private readonly List<Browser> _browsers = [];
-    private string[] _topics = [];
+    private IReadOnlyList<string> _topics = [];
     private long _read = -1;
 
     private PageReaders() { }
@@ -44,7 +44,7 @@ internal sealed partial class PageReaders : IDisposable
                 if (signedIn)
                     await SignUpAsync(browser, target.Ring, i, cancel);
             }
-            readers._topics = await TopicsAsync(readers._browsers[0], target.Url, cancel);
+            readers._topics = target.Topics ?? await TopicsAsync(readers._browsers[0], target.Url, cancel);
             return readers;
         }
         catch
@@ -54,20 +54,21 @@ internal sealed partial class PageReaders : IDisposable
         }
     }
 
-    /// <summary>Requests one page as the next person.</summary>
+    /// <summary>Requests one page as the person of this copy, or else as the next one. A person stays on one node, so a copy that changed
+    /// between people would make all wait for the slowest node.</summary>
     public Task<Response> ReadAsync(ScenarioContext context)
     {
         var number = Interlocked.Increment(ref _read);
-        var browser = _browsers[(int)(number % _browsers.Count)];
+        var browser = _browsers[(int)((context.Copy ?? number) % _browsers.Count)];
         return number % FrontPageEvery == 0
             ? context.StepAsync("front page", () => PageAsync(browser, "/"))
-            : context.StepAsync("topic", () => PageAsync(browser, _topics[Random.Shared.Next(_topics.Length)]));
+            : context.StepAsync("topic", () => PageAsync(browser, _topics[Random.Shared.Next(_topics.Count)]));
     }
 
     public void Dispose() => _browsers.ForEach(b => b.Dispose());
 
     /// <summary>The topics on the front page. On a new board, they may not have reached every node yet.</summary>
-    private static async Task<string[]> TopicsAsync(Browser browser, string url, CancellationToken cancel)
+    public static async Task<string[]> TopicsAsync(Browser browser, string url, CancellationToken cancel)
     {
         var deadline = Clock.After(Clock.Now, TopicsTimeout);
         while (true)

@@ -17,7 +17,8 @@ public sealed class TimeChart
         Top = 10,
         Bottom = 30,
         MostRows = 5,
-        MostColumns = 10;
+        MostColumns = 10,
+        MostDots = 12;
 
     private static readonly int[] RoundNumbers = [1, 2, 5, 10];
 
@@ -60,8 +61,22 @@ public sealed class TimeChart
     /// <summary>Labels of the horizontal axis.</summary>
     public IReadOnlyList<(double X, string Label)> Columns { get; }
 
+    /// <summary>The part of the image with the lines, for the attribute <c>viewBox</c>.</summary>
+    public static string PlotBox => $"{Left} 0 {Width - Left - Right} {Height}";
+
+    /// <summary>A horizontal place in percent of <see cref="PlotBox"/>, so that labels keep their size on a narrow screen.</summary>
+    public static string InPlot(double x) => $"{(x - Left) * 100 / (Width - Left - Right):0.##}%";
+
+    /// <summary>The places of a line's values, except those that are NaN.</summary>
+    public IReadOnlyList<(double X, double Y, double Value)> PlacesOf(ChartLine line) =>
+        [.. line.Values.Select((value, i) => (X: X(_seconds[i]), Y: Y(value), Value: value)).Where(place => double.IsFinite(place.Value))];
+
+    /// <summary>The places that get a dot: none if the line has many.</summary>
+    public IReadOnlyList<(double X, double Y, double Value)> DotsOf(ChartLine line) =>
+        PlacesOf(line) is { Count: <= MostDots } places ? places : [];
+
     /// <summary>The points of a line, for the attribute <c>points</c> of a polyline.</summary>
-    public string PointsOf(ChartLine line) => string.Join(' ', line.Values.Select((v, i) => $"{X(_seconds[i]):0.#},{Y(v):0.#}"));
+    public string PointsOf(ChartLine line) => string.Join(' ', PlacesOf(line).Select(place => $"{place.X:0.#},{place.Y:0.#}"));
 
     /// <summary>The next of 1, 2, 5, 10, 20, 50, ... or 0.1, 0.2, 0.5; at least 0.1.</summary>
     private static double RoundStep(double least)
