@@ -46,9 +46,16 @@ public sealed record ConsoleOrder(ConsoleAction Action, string? Node = null)
 /// <summary>The body of <c>POST /v1/console/actions</c>.</summary>
 /// <param name="Order">What to do.</param>
 /// <param name="DryRun">Only checks, and lists the steps.</param>
-public sealed record ConsoleRequest(ConsoleOrder? Order, bool DryRun);
+/// <param name="Run">Only starts the action, as the <see cref="ConsoleRun"/> with this id. Null waits for the result.</param>
+public sealed record ConsoleRequest(ConsoleOrder? Order, bool DryRun, Guid? Run = null);
 
-/// <summary>The answer to <c>POST /v1/console/actions</c>.</summary>
+/// <summary>An action that was started: the answer to <c>GET /v1/console/runs</c>, and the body with which daemons tell each
+/// other.</summary>
+/// <param name="Order">Null if the daemon does not know this run.</param>
+/// <param name="Result">Null until it has ended.</param>
+public sealed record ConsoleRun(Guid Id, ConsoleOrder? Order, ConsoleAnswer? Result = null);
+
+/// <summary>The answer to <c>POST /v1/console/actions</c>. It is empty if the action was only started.</summary>
 /// <param name="Answer">The result, or the steps of a dry run; null if there is a <paramref name="Fault"/>.</param>
 /// <param name="Fault">Why the node refused, or that it did not answer.</param>
 public sealed record ConsoleAnswer(OperatorAnswer? Answer, string? Fault);

@@ -179,6 +179,8 @@ public abstract class RingStories(TestRing ring)
         await ring.RingOfAsync("n1", "n2", "n3");
         await ring.EverywhereAsync("n1", "n2", "n3");
         Assert.DoesNotContain((await ring.StatusAsync())!.Nodes, n => n.Name == newcomer);
+        var audit = await ring.AskDaemonAsync<MergedAuditReport>(HttpMethod.Get, "n1", "/v1/console/audit");
+        Assert.Equal(["n1", "n2", "n3"], audit.Items.Where(e => e.Action == $"remove {newcomer}").Select(e => e.Node).Distinct().Order());
     }
 
     [Fact, Trait("Run", "all")]

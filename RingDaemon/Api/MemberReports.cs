@@ -5,7 +5,7 @@ using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Api;
 
-/// <summary>Reads the audit logs and explanations of members for the console.</summary>
+/// <summary>Reads the audit logs and explanations of members for the console, and tells members what operators have done.</summary>
 public sealed class MemberReports(NodeSettings settings, IMembership membership, MemberClient members)
 {
     /// <summary>The most entries in a merged audit log.</summary>
@@ -16,6 +16,18 @@ public sealed class MemberReports(NodeSettings settings, IMembership membership,
 
     /// <summary>A member reads up to 8 MiB of its audit log. A frozen one delays the answer by this time until gossip notices it.</summary>
     private static readonly TimeSpan MemberTimeout = TimeSpan.FromSeconds(1.5);
+
+    /// <summary>The addresses of the other members' daemons that may answer.</summary>
+    public IReadOnlyList<string> OtherDaemons =>
+        [
+            .. membership
+                .Current.Members.Where(m => m.Name != settings.Name && m.Liveness is Liveness.Alive or Liveness.Suspect)
+                .Select(m => m.Facts.DaemonUrl),
+        ];
+
+    /// <summary>Sends news to daemons once. Those that do not answer in time miss it.</summary>
+    public Task TellAsync(IEnumerable<string> daemons, string path, object news) =>
+        Task.WhenAll(daemons.Select(url => members.PostAsync<object>(url, path, news, MemberTimeout, CancellationToken.None)));
 
     /// <summary>The address of a node's daemon; null if it is not a member. This node has one also before it joins.</summary>
     public string? DaemonOf(string node)

@@ -20,6 +20,7 @@ public sealed class OperatorCommands(
     RingCommands commands,
     OwnServerWatch own,
     OtherNodes otherNodes,
+    MemberReports members,
     LostRows lost,
     DnsKeeper dns
 )
@@ -138,9 +139,11 @@ public sealed class OperatorCommands(
         var offline = IsLastToServe ? " No other node serves, so the board goes offline without it." : "";
         if (dryRun)
             return Results.Ok(new OperatorAnswer(false, $"Nothing was changed.{offline}", steps) { LeavesDns = HasDns });
+        var witnesses = requests.Current.Leave ? [] : members.OtherDaemons;
         await SetAsync(requests.Current with { Leave = true }, cancel);
         audit.Add("leave", Requester.Reason, "accepted");
         agent.RequestsChanged();
+        await members.TellAsync(witnesses, ConsoleEndpoints.RemovalsPath, new ConsoleEndpoints.Removal(settings.Name));
         return await UntilAsync(() => departure.Gone.IsCompleted, cancel)
             ? Removed(settings.Name, $"{settings.Name} has left the ring.{offline}", steps)
             : Results.Ok(new OperatorAnswer(false, $"{settings.Name} has not left yet: {agent.Report.Why}. {Continues}", steps));
