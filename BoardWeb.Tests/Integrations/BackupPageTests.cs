@@ -15,7 +15,7 @@ namespace Connect.BoardWeb.Tests.Integrations;
 public sealed class BackupPageTests
 {
     [Fact]
-    public async Task The_passphrase_is_shown_once_and_changes_need_a_code_once_somebody_has_joined()
+    public async Task The_passphrase_is_shown_only_to_its_maker_and_changes_need_a_code_once_somebody_has_joined()
     {
         await using var server = await Server.StartAsync(Engine.MariaDB);
         var token = await BoardNode.CreateRingAsync(server);
@@ -39,13 +39,19 @@ public sealed class BackupPageTests
         var passphrase = Text(await owner.SendAsync("#folder", ("Folder", $" {folder}/ ")), "#secret code");
         Assert.Equal((folder, passphrase), (Stored(node).Target, Stored(node).Passphrase));
         Assert.Empty(Directory.GetFileSystemEntries(folder));
+        var sheet = owner.Path;
+        Assert.Equal("/admin/backups?show=sheet", sheet);
+        Assert.Equal(passphrase, Text(await owner.GoAsync(sheet), "#secret code"));
+        using var otherSession = new PlainBrowser(node.Url);
+        await otherSession.SignInAsync("administrator", token);
+        Assert.Contains("no longer shown", Text(await otherSession.GoAsync(sheet), "main"));
 
         await owner.GoAsync("/admin/backups");
         AssertRefused(await owner.SendAsync("#now"), "No server can begin");
         AssertRefused(await owner.SendAsync("#check", ("Passphrase", passphrase[1..])), "not the current passphrase");
         Assert.Contains("administrator confirmed", Text(await owner.SendAsync("#check", ("Passphrase", passphrase)), "#settings"));
         Assert.DoesNotContain(passphrase, JsonSerializer.Serialize(await node.Daemon.RingSettings.ShowAsync(default)));
-        foreach (var address in (string[])["/admin/backups", "/moderation/log", "/admin/backups?change=target"])
+        foreach (var address in (string[])["/admin/backups", "/moderation/log", "/admin/backups?change=target", sheet])
             Assert.DoesNotContain(passphrase, (await owner.GoAsync(address)).DocumentElement.OuterHtml);
 
         var plan = new BackupPlan(folder) { Version = node.Service<RingSettingsWatch>().ReadNow().Groups[RingSettings.Backup].Stamp };
@@ -86,8 +92,14 @@ public sealed class BackupPageTests
         await owner.GoAsync("/admin/backups");
         var next = Text(await owner.SendAsync("#passphrase", await CodeAsync()), "#secret code");
         Assert.NotEqual(passphrase, next);
+        await owner.SendAsync(PlainBrowser.SignOut);
+        await owner.SignInAsync("administrator", token);
+        Assert.Null((await owner.GoAsync(sheet)).QuerySelector("#secret"));
         Assert.Contains("Nobody has confirmed", Text(await owner.GoAsync("/admin/backups"), "#settings"));
-        AssertRefused(await owner.SendAsync("#passphrase", ("Version", $"{plan.Version}"), await CodeAsync()), "shown only once");
+        AssertRefused(
+            await owner.SendAsync("#passphrase", ("Version", $"{plan.Version}"), await CodeAsync()),
+            "no new passphrase was made"
+        );
         await owner.SendAsync("#keep", ("Days", "3"), await CodeAsync());
         Assert.Equal((3, next), (Stored(node).Keep, Stored(node).Passphrase));
         Assert.Contains("no backup", Text(await owner.SendAsync("#remove", await CodeAsync()), "#protection"));

@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>The operator's console. The fake daemons run the real calls for the console, over HTTP.</summary>
 [Trait("Run", "slow")]
-public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
+public sealed partial class OpsTests : IClassFixture<OpsTests.TwoNodes>
 {
     private const string Evil = "<img src=x onerror=alert(1)>";
 
@@ -27,6 +27,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
     {
         (_stage, _node, _n2) = (stage, nodes.N3, nodes.N2);
         (_node.Daemon.Ring, _node.Daemon.Broken, _n2.Broken, _n2.Refusal) = (Well(), false, false, null);
+        (_n2.ActionEnds, _n2.Remaining) = (Task.CompletedTask, null);
         _n2.Orders.Clear();
     }
 
@@ -87,7 +88,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         Assert.Equal(["healthy", "down", "healthy"], Texts(page, "#nodes .state"));
         Assert.Null(page.QuerySelector("main img"));
 
-        page = await browser.FollowAsync(".findings a");
+        page = await browser.FollowAsync(".findings .button");
         Assert.Equal("Node n2", page.QuerySelector("h1")!.TextContent);
         Assert.Empty(page.QuerySelectorAll("#facts .button, main img"));
         await browser.GoAsync("/ops/nodes/n9");
@@ -111,7 +112,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
     {
         using var browser = await AdministratorAsync();
         _node.Daemon.Ring = With(problem);
-        Assert.Equal(address, (await browser.GoAsync("/ops")).QuerySelector(".findings a")!.GetAttribute("href"));
+        Assert.Equal(address, (await browser.GoAsync("/ops")).QuerySelector(".findings .button")!.GetAttribute("href"));
     }
 
     [Fact]
@@ -140,8 +141,8 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         Assert.Equal(HttpStatusCode.BadRequest, browser.Status);
         Assert.Single(_n2.Orders);
 
-        page = await browser.SendFormAsync((IHtmlFormElement)(await browser.GoAsync("/ops/do/maintenance-on/n2")).QuerySelector("#run")!);
-        Assert.Equal("The action is complete.", page.QuerySelector(".verdict h2")!.TextContent);
+        await browser.SendFormAsync((IHtmlFormElement)(await browser.GoAsync("/ops/do/maintenance-on/n2")).QuerySelector("#run")!);
+        Assert.Equal("The action is complete.", (await ResultAsync(browser)).QuerySelector(".verdict h2")!.TextContent);
         var (action, on, _, by) = Assert.Single(_n2.Orders, o => !o.DryRun);
         Assert.Equal(("maintenance", true), (action, on));
         Assert.Matches(@"^administrator\.[0-9a-f]{8}@console$", by);
@@ -177,6 +178,10 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         _node.Daemon.Ring = Well() with { Nodes = [Well().Nodes[1]] };
         var page = await browser.GoAsync("/ops/do/maintenance-on/n2");
         Assert.Contains(" maintenance off n2 ", page.QuerySelector("main .notice code")!.TextContent, StringComparison.Ordinal);
+
+        // No node would answer a redirect.
+        page = await browser.SendAsync("#run");
+        Assert.Equal(("/ops/do/maintenance-on/n2", "The action is complete."), (browser.Path, Texts(page, ".verdict h2").Single()));
     }
 
     [Fact]

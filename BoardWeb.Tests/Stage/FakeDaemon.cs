@@ -113,6 +113,15 @@ public sealed partial class FakeDaemon : IAsyncDisposable
     /// <summary>Why it refuses actions of operators; null if it accepts them.</summary>
     public string? Refusal { get; set; }
 
+    /// <inheritdoc cref="OperatorAnswer.Remaining"/>
+    public IReadOnlyList<string>? Remaining { get; set; }
+
+    /// <summary>It answers an action when this has completed.</summary>
+    public Task ActionEnds { get; set; } = Task.CompletedTask;
+
+    /// <summary>The console's actions that it knows of.</summary>
+    public ConsoleRuns Runs => _app.Services.GetRequiredService<ConsoleRuns>();
+
     /// <summary>What it tells other daemons about the revisions of documents.</summary>
     public ReportedRevisions Revisions => (ReportedRevisions)_app.Services.GetRequiredService<ILatestRevisions>();
 
@@ -202,12 +211,15 @@ public sealed partial class FakeDaemon : IAsyncDisposable
         daemon.MapPools();
         app.MapPost("/v1/pools/usage", () => new UsageReceived(true, daemon.Cache));
         app.MapGet("/v1/explain", () => new ExplainReport { Considered = [new("n1", true, "it is the predecessor")] });
-        app.MapPost("/v1/{action}", (string action, OrderBody body) =>
+        app.MapPost("/v1/{action}", async (string action, OrderBody body) =>
         {
             daemon.Orders.Enqueue((action, body.On, body.DryRun, Requester.Current));
+            await daemon.ActionEnds;
             return daemon.Refusal is { } why
                 ? Results.Problem(why, statusCode: 409)
-                : Results.Ok(new OperatorAnswer(!body.DryRun, $"{settings.Name} answers.", [$"a step of {action}"]));
+                : Results.Ok(
+                    new OperatorAnswer(!body.DryRun, $"{settings.Name} answers.", [$"a step of {action}"]) { Remaining = daemon.Remaining }
+                );
         });
         app.MapLocks();
         app.MapGroup("/v1").MapPresence();

@@ -60,6 +60,9 @@ public sealed class ConsoleClient(NodeSettings settings, IClusterKeys keys) : ID
             cancel
         );
 
+    /// <summary>The state of an action that any node has started.</summary>
+    public Task<ConsoleRun> FindRunAsync(Guid id, CancellationToken cancel) => GetAsync<ConsoleRun>($"/v1/console/runs?id={id}", cancel);
+
     /// <summary>Checks or changes settings of the ring. Only <c>GuardedSettings</c> may call it.</summary>
     /// <param name="by">The name for the audit log (<see cref="OperatorName"/>).</param>
     public Task<SettingsAnswer> ChangeSettingsAsync(SettingsChange change, string by, CancellationToken cancel) =>

@@ -53,6 +53,25 @@ public sealed partial class ConsoleStories(MariaDbRing ring, Chromium chromium) 
         await ring.HealthyAsync();
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task The_console_shows_the_result_of_draining_the_node_that_serves_it()
+    {
+        await ring.BeginAsync();
+        await using var reader = await chromium.ReaderAsync(ring.Balancer);
+        await reader.SignInAsync("administrator", SecretFile.Read(ring.Local.Folder.TokenFile).Trim());
+        var page = reader.Page;
+        var node = (await page.GotoAsync("/ops"))!.Headers["x-connect-node"];
+        await page.GotoAsync($"/ops/do/maintenance-on/{node}");
+        await page.Locator("#run button").ClickAsync();
+        await Expect(page.Locator(".verdict.well")).ToContainTextAsync($"{node} is in maintenance.");
+        await ring.UntilAsync(s => s.Nodes.Any(n => n.Name == node && !n.InLoadBalancer), "the end of its traffic");
+        await page.ReloadAsync();
+        await Expect(page.Locator(".verdict.well")).ToContainTextAsync($"{node} is in maintenance.");
+        await page.GotoAsync($"/ops/do/maintenance-off/{node}");
+        await RunAsync(page, $"{node} is back in service.");
+        await ring.HealthyAsync();
+    }
+
     /// <summary>Confirms a dry run, and goes back to the first page.</summary>
     private static async Task RunAsync(IPage page, string result)
     {

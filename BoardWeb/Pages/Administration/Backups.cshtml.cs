@@ -11,11 +11,13 @@ using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
-/// <summary>Shows what a total loss would cost, and sets where backups go. A passphrase is shown only in the answer that makes it.
-/// </summary>
+/// <summary>Shows what a total loss would cost, and sets where backups go. A passphrase is shown only to the session that has
+/// just made it.</summary>
 [Needs(nameof(Right.ChangeSettings))]
 public sealed class BackupsModel(ConsoleClient daemon, BoardDatabase database, AccountReader accounts) : GuardedPage
 {
+    public const string Address = "/admin/backups";
+
     private BucketForm? _typed;
 
     public BackupSettings Stored => BackupSettings.In(Shared);
@@ -36,11 +38,13 @@ public sealed class BackupsModel(ConsoleClient daemon, BoardDatabase database, A
     /// <summary>The page shows the forms for a target.</summary>
     public bool IsChoosing { get; private set; }
 
-    /// <summary>Null unless this request has made a passphrase.</summary>
+    /// <summary>Null unless the page shows the sheet.</summary>
     public RecoverySheet? Sheet { get; private set; }
 
-    public void OnGet(string? preset, string? change)
+    public async Task OnGetAsync(string? preset, string? change, string? show, CancellationToken cancel)
     {
+        if (show == "sheet")
+            await ReadSheetAsync(cancel);
         if (BucketPreset.Find(preset) is { } chosen)
             _typed = new() { Preset = chosen.Name, Region = chosen.Region };
         IsChoosing = (preset ?? change) is not null;
@@ -68,7 +72,7 @@ public sealed class BackupsModel(ConsoleClient daemon, BoardDatabase database, A
         return UseAsync(values, cancel);
     }
 
-    /// <param name="version">Reloading the sheet must not replace the passphrase that has just been printed.</param>
+    /// <param name="version">A form that is sent again must not replace the passphrase that has just been printed.</param>
     public async Task<IActionResult> OnPostPassphraseAsync(string? version, CancellationToken cancel)
     {
         if (!Stored.IsSetUp || version != $"{Version}")
@@ -148,12 +152,24 @@ public sealed class BackupsModel(ConsoleClient daemon, BoardDatabase database, A
         CancellationToken cancel
     )
     {
-        var ring = await database.ReadAsync(RingId.On, cancel);
-        values["passphrase"] = BackupSettings.NewPassphrase();
-        var sheet = new RecoverySheet(new(Shared.ValuesOf(RingSettings.Backup).SetItems(values)), ring ?? Guid.Empty, Stored.IsSetUp);
-        await SetAsync(values, logged, cancel);
-        Sheet = ModelState.IsValid ? sheet : null;
-        return Page();
+        var replacesOne = Stored.IsSetUp;
+        var passphrase = values["passphrase"] = BackupSettings.NewPassphrase();
+        var answer = await SetAsync(values, logged, cancel);
+        if (!ModelState.IsValid)
+            return answer;
+        new SheetCookie(replacesOne, Notices).Write(HttpContext, passphrase);
+        return LocalRedirect($"{Address}?show=sheet");
+    }
+
+    private async Task ReadSheetAsync(CancellationToken cancel)
+    {
+        if (!Stored.IsSetUp || SheetConfirmation.In(Shared) is not null || SheetCookie.Read(HttpContext, Stored.Passphrase) is not { } made)
+        {
+            Notices.Add(T["Backups.SheetGone"]);
+            return;
+        }
+        Notices.AddRange(made.Notices);
+        Sheet = new(Stored, await database.ReadAsync(RingId.On, cancel) ?? Guid.Empty, made.ReplacesOne);
     }
 
     private Task<IActionResult> SetAsync(Dictionary<string, string> values, (string, string) logged, CancellationToken cancel)

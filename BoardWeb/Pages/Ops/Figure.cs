@@ -16,13 +16,16 @@ public sealed record Figure(string Id, string Title, Func<Sample, double?> Of, F
     public static IReadOnlyList<Figure> All =>
         [
             new("posts", T["OpsPosts"], s => s.Posts, Enumerable.Sum),
-            new("lag", T["OpsLag"], s => s.Lag, Enumerable.Max),
+            new("lag", T["OpsLag"], s => s.Lag, Enumerable.Max) { NeedsRing = true },
             new("reads", T["OpsReads"], s => s.Reads, Enumerable.Sum),
             new("latency", T["OpsLatency"], s => s.Latency, Enumerable.Max),
             new("errors", T["OpsErrors"], s => s.Errors, Enumerable.Sum),
             new("connections", T["OpsConnections"], s => s.Connections, Enumerable.Sum),
             new("disk", T["OpsDisk"], s => s.Disk, Enumerable.Min),
         ];
+
+    /// <summary>A single node has no such value.</summary>
+    public bool NeedsRing { get; private init; }
 
     /// <summary>About three digits, as in ops.js.</summary>
     public static string Format(double? value) =>

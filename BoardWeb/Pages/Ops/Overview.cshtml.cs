@@ -31,6 +31,12 @@ public sealed class OverviewModel(ConsoleClient daemon, NodeSettings settings, T
     /// <summary>Null if the daemon does not answer.</summary>
     public ChartData? Charts { get; private set; }
 
+    /// <summary>False if the board is known to have only one node.</summary>
+    public bool ShowsRing => Ring is not { HasSeveralNodes: false };
+
+    /// <summary>What the charts and their table show.</summary>
+    public IEnumerable<Figure> Figures => Figure.All.Where(figure => ShowsRing || !figure.NeedsRing);
+
     /// <summary>Null if the daemon does not answer.</summary>
     public MergedAuditReport? Audit { get; private set; }
 
@@ -42,6 +48,12 @@ public sealed class OverviewModel(ConsoleClient daemon, NodeSettings settings, T
 
     /// <summary>The address of a node's page.</summary>
     public static string AddressOf(string node) => $"/ops/nodes/{Uri.EscapeDataString(node)}";
+
+    /// <summary>The browser has reached the console on the machine of this address, so it can probably open that too.</summary>
+    public bool CanOpen(string address) =>
+        Uri.TryCreate(address, UriKind.Absolute, out var url)
+        && url.Scheme == Request.Scheme
+        && (url.Host == Request.Host.Host || (url.IsLoopback && Request.Host.Host == "localhost"));
 
     public async Task<IActionResult> OnGetAsync(CancellationToken cancel)
     {
@@ -59,7 +71,7 @@ public sealed class OverviewModel(ConsoleClient daemon, NodeSettings settings, T
     /// <summary>The parts that show the past.</summary>
     public async Task<IActionResult> OnGetHistoryAsync(CancellationToken cancel)
     {
-        await ReadHistoryAsync(cancel);
+        await Task.WhenAll(ReadRingAsync(cancel), ReadHistoryAsync(cancel));
         return Charts is null ? StatusCode(StatusCodes.Status503ServiceUnavailable) : Partial("_HistoryParts", this);
     }
 

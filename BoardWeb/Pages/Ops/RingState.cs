@@ -21,16 +21,13 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
         };
 
     /// <summary>The board works, and has no other member.</summary>
-    public bool IsOneServer => Report.Healthy && Report.Nodes.Count(node => node.State != NodeState.Left) == 1;
+    public bool IsOneServer => Report.Healthy && !HasSeveralNodes;
+
+    /// <summary>Otherwise the console leaves out what needs a ring.</summary>
+    public bool HasSeveralNodes => Report.Nodes.Count(node => node.State != NodeState.Left) != 1;
 
     /// <summary>Whether the posts of every node reach all others.</summary>
-    public string Shape =>
-        Report.Ring.Closed switch
-        {
-            true when IsOneServer => T.Count("Overview.Servers", 1),
-            true => T["OpsRingClosed"],
-            false => T["OpsRingOpen"],
-        };
+    public string Shape => Report.Ring.Closed ? T["OpsRingClosed"] : T["OpsRingOpen"];
 
     private string Effect => CanPost ? T["OpsCanPost"] : T["OpsCannotPost"];
 
@@ -130,11 +127,16 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
         Find(finding.Node) ?? Report.Nodes.FirstOrDefault(n => IsCommand(finding.Fix, $"explain {n.Name}"));
 
     /// <summary>The actions that a node can do now, the most common one first.</summary>
-    public static IEnumerable<ConsoleOrder> ActionsOf(NodeStatus node)
+    public IEnumerable<ConsoleOrder> ActionsOf(NodeStatus node)
     {
         if (!node.Daemon.Up || node.State is NodeState.Leaving or NodeState.Left)
             yield break;
-        yield return new(node.State == NodeState.Maintenance ? ConsoleAction.MaintenanceOff : ConsoleAction.MaintenanceOn, node.Name);
+        if (node.State == NodeState.Maintenance)
+            yield return new(ConsoleAction.MaintenanceOff, node.Name);
+        if (!HasSeveralNodes)
+            yield break;
+        if (node.State != NodeState.Maintenance)
+            yield return new(ConsoleAction.MaintenanceOn, node.Name);
         yield return new(ConsoleAction.Rejoin, node.Name);
         yield return new(ConsoleAction.Leave, node.Name);
     }

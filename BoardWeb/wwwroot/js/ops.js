@@ -50,9 +50,13 @@ function loader(handler, loaded) {
     const number = ++asked;
     running++;
     const { request } = await board;
-    const text = await request(address, { redirect: 'error', attempts: 1, deadline })
-      .then(answer => (answer.ok ? answer.text() : null))
-      .catch(() => null);
+    const answer = await request(address, { redirect: 'manual', attempts: 1, deadline }).catch(() => null);
+    // The session or the right has ended. The page itself then leads to the sign-in, or says why not. No further request is sent.
+    if (answer?.type === 'opaqueredirect' || [401, 403].includes(answer?.status)) {
+      running = Infinity;
+      return location.replace(location.pathname + location.search);
+    }
+    const text = answer?.ok ? await answer.text() : null;
     running--;
     if (text === null || number < shown) return;
     shown = number;
