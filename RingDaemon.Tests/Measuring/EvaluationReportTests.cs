@@ -96,6 +96,16 @@ public sealed class EvaluationReportTests : IDisposable
     }
 
     [Fact]
+    public void A_member_who_forgets_the_write_of_the_sign_up_keeps_the_session_and_the_node()
+    {
+        using var browser = new Browser("http://127.0.0.1:8180", TimeSpan.FromSeconds(1));
+        foreach (var cookie in (string[])["connect=a", "connect-seen=n2; max-age=60", "connect-node=b"])
+            browser.Cookies.SetCookies(browser.Http.BaseAddress!, $"{cookie}; path=/");
+        browser.ForgetLastWrite();
+        Assert.Equal(["connect-node=b", "connect=a"], browser.CookieHeader.Split("; ").Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task The_report_of_a_load_explains_its_warm_up_and_draws_the_slowest_below_the_other_lines()
     {
         var result = Run(Figure.All[0], 1).Result;

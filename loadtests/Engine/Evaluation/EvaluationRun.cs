@@ -119,8 +119,8 @@ public sealed class EvaluationRun(int port, EvaluationPlan plan, TextWriter outp
                 people,
                 load =>
                     load.WithLoad(
-                        LoadSimulation.RampingConstant(1, WarmUpClients * nodes, length / 10), // the first page of a board takes seconds
-                        LoadSimulation.KeepConstant(WarmUpClients * nodes, length * 0.9)
+                        LoadSimulation.RampingConstant(1, WarmUpClients * nodes, length / 2), // a few clients keep cold boards busy
+                        LoadSimulation.KeepConstant(WarmUpClients * nodes, length / 2)
                     ),
                 TextWriter.Null,
                 terminal: false,

@@ -91,6 +91,14 @@ public sealed partial class Browser : IDisposable
     public Task SignInAsync(string name, string password, CancellationToken cancel, string? address = null) =>
         SendFormAsync("/signin", name, password, address, cancel);
 
+    /// <summary>Acts as if its last write was long ago. For a minute after a write, all other nodes check for each page that they have
+    /// it.</summary>
+    public void ForgetLastWrite()
+    {
+        foreach (var cookie in Cookies.GetAllCookies().Where(cookie => cookie.Name == "connect-seen"))
+            cookie.Expired = true;
+    }
+
     /// <summary>The antiforgery token in the forms of a page.</summary>
     public async Task<string> FormTokenAsync(string page, CancellationToken cancel) =>
         Token().Match(await TextAsync(page, cancel)).Groups[1].Value;

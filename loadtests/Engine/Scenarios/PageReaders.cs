@@ -95,6 +95,7 @@ internal sealed partial class PageReaders : IDisposable
             try
             {
                 await SignUpOnceAsync(browser, ring, number, cancel);
+                browser.ForgetLastWrite(); // otherwise a page would be more work on a ring than on a single node
                 return;
             }
             catch (MeasurementException) when (browser.WasBusy && Clock.Now < deadline)
