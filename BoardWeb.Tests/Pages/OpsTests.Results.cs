@@ -67,6 +67,21 @@ public sealed partial class OpsTests
     }
 
     [Fact]
+    public async Task A_planned_join_is_shown_neither_as_a_problem_nor_as_healthy()
+    {
+        using var browser = await AdministratorAsync();
+        var n4 = Well().Nodes[0] with { Name = "n4", State = NodeState.Joining, InLoadBalancer = false, JoinsAsPlanned = true };
+        _node.Daemon.Ring = Judged(Well() with { Nodes = [.. Well().Nodes, n4] });
+        var page = await browser.GoAsync("/ops");
+        Assert.Equal(["People can read and post. A node is joining the ring."], Texts(page, ".verdict.out h2"));
+        Assert.Equal(["Note"], Texts(page, ".findings .badge"));
+        Assert.Empty(page.QuerySelectorAll("main .ill"));
+
+        _node.Daemon.Ring = Judged(Well() with { Nodes = [.. Well().Nodes, n4 with { JoinsAsPlanned = false }] });
+        Assert.Equal(["Problem"], Texts(await browser.GoAsync("/ops"), ".verdict.ill .badge"));
+    }
+
+    [Fact]
     public async Task A_finding_links_to_the_pages_that_it_names_and_to_its_runbook()
     {
         using var browser = await AdministratorAsync();
@@ -91,6 +106,10 @@ public sealed partial class OpsTests
         foreach (var path in ProblemKind.All.Select(kind => kind.Runbook).Append("docs/operate/console.md").Distinct())
             Assert.DoesNotMatch("<img|style=\"|href=\"(?!/ops/manual/|http)", (await ManualPage.ReadAsync(path, default))!.Html);
     }
+
+    [Fact]
+    public async Task The_title_of_a_generated_page_is_its_heading() =>
+        Assert.Equal("Commands", (await ManualPage.ReadAsync("docs/reference/commands.md", default))!.Title);
 
     /// <summary>A ring that has only n2.</summary>
     internal static RingReport Alone() =>

@@ -30,4 +30,9 @@ public sealed record RingProblem(string Node, string Problem, string Reason, str
     /// <summary>It causes most other problems of this node, and their fixes do not help.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsCause { get; init; }
+
+    /// <summary>It is a usual part of a planned join, so the console shows it as a note. The ring is not healthy until it has ended:
+    /// operators and programs wait for that before they take the next node down.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPlanned { get; init; }
 }

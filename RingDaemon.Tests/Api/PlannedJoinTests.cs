@@ -40,16 +40,32 @@ public sealed class PlannedJoinTests
     [Theory]
     [InlineData(NodeState.Joining)]
     [InlineData(NodeState.Alive)]
-    public void A_planned_join_is_a_warning_and_hides_no_open_ring(NodeState state)
+    public void The_ring_is_not_healthy_during_a_planned_join_whose_problems_are_marked(NodeState state)
+    {
+        var report = WithNewNode(state).Judged(null, Commands);
+        Assert.False(report.Healthy);
+        Assert.Contains(report.Problems, problem => problem.Problem == ProblemKind.RingOpen.Name);
+        Assert.All(report.Problems, problem => Assert.True(problem.IsPlanned));
+    }
+
+    [Fact]
+    public void A_planned_join_explains_neither_a_broken_link_of_other_nodes_nor_a_wrong_clock()
+    {
+        var ring = WithNewNode(NodeState.Joining);
+        var broken = ring with
+        {
+            Nodes = [ring.Nodes[0] with { Source = null }, .. ring.Nodes.Skip(1)],
+            Problems = [new("n4", ProblemKind.WrongClock, "", "")],
+        };
+        var isPlanned = broken.Judged(null, Commands).Problems.ToLookup(problem => problem.IsPlanned, problem => problem.Problem);
+        Assert.Equal([ProblemKind.NotInRing.Name], isPlanned[true]);
+        Assert.Equal([ProblemKind.WrongClock.Name, ProblemKind.RingOpen.Name], isPlanned[false]);
+    }
+
+    private static RingReport WithNewNode(NodeState state)
     {
         var ring = Reports.Ring(3);
         var n4 = ring.Nodes[0] with { Name = "n4", State = state, InLoadBalancer = false, JoinsAsPlanned = true };
-        ring = ring with { Ring = ring.Ring with { Closed = false }, Nodes = [.. ring.Nodes, n4] };
-        var report = ring.Judged(null, Commands);
-        Assert.True(report.Healthy);
-        Assert.Equal([("n4", ProblemKind.NotInRing.Name)], report.Warnings.Select(warning => (warning.Node, warning.Problem)));
-
-        var broken = ring with { Nodes = [ring.Nodes[0] with { Source = null }, .. ring.Nodes.Skip(1)] };
-        Assert.Equal([ProblemKind.RingOpen.Name], broken.Judged(null, Commands).Problems.Select(problem => problem.Problem));
+        return ring with { Ring = ring.Ring with { Closed = false }, Nodes = [.. ring.Nodes, n4] };
     }
 }

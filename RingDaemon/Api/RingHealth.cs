@@ -64,11 +64,11 @@ public static class RingHealth
             .. ZoneWarnings.Of(report.Nodes),
             .. TooFewNodes(report, commands),
         ];
-        return report with { Healthy = problems.Length == 0, Problems = problems, Warnings = warnings };
+        RingProblem[] marked = [.. problems.Select(p => p with { IsPlanned = PlannedJoin.Explains(p, report) })];
+        return report with { Healthy = problems.Length == 0, Problems = marked, Warnings = warnings };
     }
 
-    private static bool IsOutOnPurpose(this NodeStatus node) =>
-        node.JoinsAsPlanned || node.State is NodeState.Maintenance or NodeState.Leaving or NodeState.Left;
+    private static bool IsOutOnPurpose(this NodeStatus node) => node.State is NodeState.Maintenance or NodeState.Leaving or NodeState.Left;
 
     private static bool WaitsInMaintenance(this NodeStatus node) => node.Why.Contains(NodeLifecycle.ResyncWaits, StringComparison.Ordinal);
 
@@ -105,7 +105,7 @@ public static class RingHealth
 
     private static IEnumerable<RingProblem> OfRing(RingReport report, RingCommands commands)
     {
-        if (report.Ring.Closed || report.IsClosedBesidesJoins())
+        if (report.Ring.Closed)
             yield break;
         var alive = report.Nodes.Where(n => n.State == NodeState.Alive).ToArray();
         if (alive.Length == 0)
@@ -207,8 +207,6 @@ public static class RingHealth
             yield return new(name, ProblemKind.InMaintenance, node.Why, commands.Verb($"maintenance off {name}"));
         else if (node.WaitsInMaintenance())
             yield return new(name, ProblemKind.InMaintenance, NodeLifecycle.ResyncWaits, commands.Verb($"maintenance off {name}"));
-        else if (node.JoinsAsPlanned)
-            yield return new(name, ProblemKind.NotInRing, node.Why, "");
         else if (node.IsOutOnPurpose())
             yield return new(name, node.State == NodeState.Left ? ProblemKind.Left : ProblemKind.Leaving, node.Why, "");
         else if (node is { State: NodeState.Alive, Why: "", WhyNoTraffic: { } said } && balancer is { Stale: false })

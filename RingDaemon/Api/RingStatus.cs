@@ -164,8 +164,7 @@ public static class RingStatus
         return ring with { Nodes = [.. ring.Nodes.Select(n => n == known ? present : n)] };
     }
 
-    /// <summary>The nodes that served before a planned join still form a ring. The joining node gets no posts until it is a part of
-    /// it.</summary>
+    /// <summary>The nodes that served before a planned join still form a ring.</summary>
     public static bool IsClosedBesidesJoins(this RingReport report) =>
         report.Nodes.Any(n => n.JoinsAsPlanned) && IsClosed([.. report.Nodes.Where(n => !n.JoinsAsPlanned)]);
 

@@ -35,7 +35,9 @@ public sealed partial record ManualPage(string Title, string Html)
     {
         if (AddressOf(path) is null)
             return null;
-        var parts = (await File.ReadAllTextAsync(FileOf(path), cancel)).Split('\n', 2);
+        var lines = await File.ReadAllLinesAsync(FileOf(path), cancel);
+        // Generated pages begin with a comment.
+        var parts = string.Join('\n', lines.SkipWhile(line => !line.StartsWith('#'))).Split('\n', 2);
         var document = Markdown.Parse(parts[^1], Pipeline);
         foreach (var link in document.Descendants<LinkInline>().ToList())
             Relink(link, new Uri(Root, path));

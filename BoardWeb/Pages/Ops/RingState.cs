@@ -17,8 +17,12 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
         {
             (true, true) => T["OpsCanPost"],
             (true, false) => T["OpsHealthy"],
-            _ => $"{Effect} {T.Count("OpsProblems", Report.Problems.Count)}",
+            _ when WaitsForJoin => $"{Effect} {T["OpsJoining"]}",
+            _ => $"{Effect} {T.Count("OpsProblems", Report.Problems.Count(p => !p.IsPlanned))}",
         };
+
+    /// <summary>The ring is not healthy yet, but only because a node joins as planned.</summary>
+    public bool WaitsForJoin => Report.Problems.Count > 0 && Report.Problems.All(p => p.IsPlanned);
 
     /// <summary>The board works, and has no other member.</summary>
     public bool IsOneServer => Report.Healthy && !HasSeveralNodes;
@@ -54,7 +58,7 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
     /// <summary>The problems and then the warnings: those of the ring and of one node, or all if <paramref name="node"/> is null.</summary>
     public IEnumerable<(RingProblem Finding, bool IsProblem)> Findings(string? node) =>
         Report
-            .Problems.Select(p => (Finding: p, IsProblem: true))
+            .Problems.Select(p => (Finding: p, IsProblem: !p.IsPlanned))
             .Concat(Report.Warnings.Select(w => (Finding: w, IsProblem: false)))
             .Where(f => node is null || f.Finding.Node.Length == 0 || f.Finding.Node == node);
 
@@ -141,7 +145,7 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
         yield return new(ConsoleAction.Leave, node.Name);
     }
 
-    private bool HasProblem(NodeStatus node) => Report.Problems.Any(p => p.Node == node.Name);
+    private bool HasProblem(NodeStatus node) => Report.Problems.Any(p => p.Node == node.Name && !p.IsPlanned);
 
     private bool LacksTraffic(NodeStatus node) =>
         Report.LoadBalancer is { Kind: not LoadBalancerKind.None, Stale: false } && !node.InLoadBalancer;
