@@ -63,7 +63,8 @@ public static class RingHealth
             .. ZoneWarnings.Of(report.Nodes),
             .. TooFewNodes(report, commands),
         ];
-        return report with { Healthy = problems.Length == 0, Problems = problems, Warnings = warnings };
+        RingProblem[] marked = [.. problems.Select(p => p with { IsPlanned = PlannedJoin.Explains(p, report) })];
+        return report with { Healthy = problems.Length == 0, Problems = marked, Warnings = warnings };
     }
 
     private static bool IsOutOnPurpose(this NodeStatus node) => node.State is NodeState.Maintenance or NodeState.Leaving or NodeState.Left;

@@ -61,6 +61,7 @@ public static class RingStatus
             Cause = answer?.Cause ?? ProblemCause.Unknown,
             ReadOnly = answer?.ReadOnly,
             Draining = answer?.Draining ?? false,
+            JoinsAsPlanned = answer?.JoinsAsPlanned ?? false,
             Zone = facts.Zone,
             Acknowledge = answer?.Acknowledge,
             Minority = answer?.Minority,
@@ -164,6 +165,10 @@ public static class RingStatus
         var present = me with { InLoadBalancer = known.InLoadBalancer, Logs = known.Logs };
         return ring with { Nodes = [.. ring.Nodes.Select(n => n == known ? present : n)] };
     }
+
+    /// <summary>The nodes that served before a planned join still form a ring.</summary>
+    public static bool IsClosedBesidesJoins(this RingReport report) =>
+        report.Nodes.Any(n => n.JoinsAsPlanned) && IsClosed([.. report.Nodes.Where(n => !n.JoinsAsPlanned)]);
 
     private static bool IsClosed(IReadOnlyList<NodeStatus> nodes) =>
         RingLinks.AreClosed(
