@@ -63,6 +63,7 @@ public sealed class DamagedFileTests(TestServers servers)
     [InlineData("./binlog.999999\n", TwoLogs)]
     [InlineData("./binlog.999999\n./binlog.10\0\0", TwoLogs)]
     [InlineData("./binlog.000007\n" + TwoLogs, TwoLogs)]
+    [InlineData(TwoLogs + TwoLogs, TwoLogs)]
     [InlineData("./binlog.1000000\n", "./binlog.1000000\n")]
     public async Task The_list_of_binary_logs_loses_missing_logs_and_regains_later_ones(string list, string mended)
     {
