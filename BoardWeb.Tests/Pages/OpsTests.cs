@@ -116,6 +116,41 @@ public sealed partial class OpsTests : IClassFixture<OpsTests.TwoNodes>
     }
 
     [Fact]
+    public async Task The_buttons_of_findings_do_not_depend_on_the_words_of_their_fixes()
+    {
+        using var browser = await AdministratorAsync();
+        var note = new RingProblem("", "a note", "", "other words");
+        _node.Daemon.Ring = Well() with
+        {
+            Warnings =
+            [
+                note with
+                {
+                    Order = new(ConsoleAction.Rejoin, "n2"),
+                },
+                note with
+                {
+                    Subject = "n1",
+                },
+                note with
+                {
+                    Order = new(ConsoleAction.Unknown),
+                },
+                note with
+                {
+                    Fix = Commands.Verb("repair"),
+                },
+                note with
+                {
+                    Fix = Commands.Verb("explain n3"),
+                },
+            ],
+        };
+        var buttons = (await browser.GoAsync("/ops")).QuerySelectorAll(".findings .button");
+        Assert.Equal(["/ops/do/rejoin/n2", "/ops/nodes/n1"], buttons.Select(button => button.GetAttribute("href")!));
+    }
+
+    [Fact]
     public async Task Only_commands_are_shown_as_code()
     {
         string[] commands = ["connect repair", "'/opt/my board/connect' repair", "on n2: systemctl start connect-backup"];

@@ -7,11 +7,15 @@ public static class ConflictAdvice
     /// The next command. Missing rows are copied first. For conflicting rows it shows what would be replaced if the version that most nodes
     /// have is right. If there is no such version, it lists the rows.
     /// </summary>
-    public static string Next(IReadOnlyCollection<RowDifference> rows, RingCommands commands)
+    public static string Next(IReadOnlyCollection<RowDifference> rows, RingCommands commands) =>
+        commands.Verb(NextOrder(rows)?.Verb ?? $"repair --trust {Majority(rows)} --dry-run");
+
+    /// <summary>The next command as an action of the console; null if it would trust a node, which the console does not offer.</summary>
+    public static ConsoleOrder? NextOrder(IReadOnlyCollection<RowDifference> rows)
     {
         if (rows.Any(r => r.Missing.Count > 0) || !rows.Any(r => r.Conflict))
-            return commands.Verb("repair");
-        return Majority(rows) is { } node ? commands.Verb($"repair --trust {node} --dry-run") : commands.Verb("checksum");
+            return new(ConsoleAction.Repair);
+        return Majority(rows) is null ? new(ConsoleAction.Checksum) : null;
     }
 
     /// <summary>The first node that has the most common version of every conflicting row; null if there is none.</summary>

@@ -19,9 +19,13 @@ public sealed record RingProblem(string Node, string Problem, string Reason, str
     /// <summary>The problem of a node whose database server waits for its disk.</summary>
     public const string SilentDisk = "its disk does not respond";
 
-    /// <summary>Programs create problems only with this constructor, so each has a page in the runbook.</summary>
+    /// <summary>Programs create problems only from a kind, so each has a page in the runbook.</summary>
     public RingProblem(string node, ProblemKind kind, string reason, string fix)
         : this(node, kind.Name, reason, fix) { }
+
+    /// <summary>A problem whose fix is an action of the console.</summary>
+    public RingProblem(string node, ProblemKind kind, string reason, ConsoleOrder fix, RingCommands commands)
+        : this(node, kind, reason, commands.Verb(fix.Verb)) => Order = fix;
 
     /// <summary>The path of the page that explains it; null if only another version knows this problem.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -30,6 +34,14 @@ public sealed record RingProblem(string Node, string Problem, string Reason, str
     /// <summary>The same as <see cref="Reason"/>, for programs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ProblemCause Cause { get; init; }
+
+    /// <summary>The same as <see cref="Fix"/>, for the console; null if an operator must type the fix.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ConsoleOrder? Order { get; init; }
+
+    /// <summary>For a problem of the whole ring, the node to look at first; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Subject { get; init; }
 
     /// <summary>It causes most other problems of this node, and their fixes do not help.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -133,6 +133,7 @@ public sealed class RingHealthTests
         ring = ring with { Ring = ring.Ring with { Closed = false }, Nodes = [ring.Nodes[0], n2, ring.Nodes[2]] };
         var problem = Assert.Single(ring.Judged(null, Commands).Problems);
         Assert.Equal(("n2 replicates from n1 (connecting)", "./connect explain n2 --data /r"), (problem.Reason, problem.Fix));
+        Assert.Equal("n2", problem.Subject);
         Assert.Equal("no node is alive", Assert.Single(new RingReport().Judged(null, Commands).Problems).Reason);
 
         // All links work, but n3 does not replicate from n2.
@@ -301,6 +302,7 @@ public sealed class RingHealthTests
         var problem = Assert.Single(ring.Judged(null, Commands).Problems);
         Assert.Equal("1 row is not the same on n1, n2, n3, for example post 0a", problem.Reason);
         Assert.Equal("./connect repair --trust n1 --dry-run --data /r", problem.Fix);
+        Assert.Null(problem.Order);
 
         var all = new ComparedRows(At.AddMinutes(1), "n2, n3", true, 0, []);
         Assert.True((ring with { Nodes = [ring.Nodes[0] with { Compared = all }, .. ring.Nodes.Skip(1)] }).Judged(null, Commands).Healthy);
@@ -379,13 +381,14 @@ public sealed class RingHealthTests
     }
 
     [Theory]
-    [InlineData("n1 n2", "./connect repair")]
-    [InlineData("n1 n2 n3", "no node has these rows, so restore a backup")]
-    public void A_repair_is_only_suggested_if_a_node_still_has_the_deleted_rows(string nodes, string fix)
+    [InlineData("n1 n2", "./connect repair --data /r", ConsoleAction.Repair)]
+    [InlineData("n1 n2 n3", "no node has these rows, so restore a backup", null)]
+    public void A_repair_is_only_suggested_if_a_node_still_has_the_deleted_rows(string nodes, string fix, ConsoleAction? action)
     {
-        var found = nodes.Split(' ').Select(node => new RingProblem(node, ProblemKind.RowsDeleted.With("post"), "", "./connect repair"));
+        var kind = ProblemKind.RowsDeleted.With("post");
+        var found = nodes.Split(' ').Select(node => new RingProblem(node, kind, "", new(ConsoleAction.Repair), Commands));
         var report = (Reports.Ring(3) with { Problems = [.. found] }).Judged(null, Commands);
-        Assert.Equal(fix, Assert.Single(report.Problems.Select(p => p.Fix).Distinct()));
+        Assert.Equal((fix, action), Assert.Single(report.Problems.Select(p => (p.Fix, p.Order?.Action)).Distinct()));
     }
 
     private static RingReport With(string trouble)

@@ -35,7 +35,9 @@ public static class RingHealth
         var outside = report.Nodes.Where(n => n.IsOutOnPurpose()).Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
         RingProblem[] ofNodes =
         [
-            .. checks.Where(p => !outside.Contains(p.Node)).Select(p => IsLostEverywhere(p, report) ? p with { Fix = RestoreBackup } : p),
+            .. checks
+                .Where(p => !outside.Contains(p.Node))
+                .Select(p => IsLostEverywhere(p, report) ? p with { Fix = RestoreBackup, Order = null } : p),
             .. report
                 .Nodes.Where(n => !n.IsOutOnPurpose() && !IsExplained(n, checks))
                 .SelectMany(n => ProblemsOf(n, commands))
@@ -99,7 +101,7 @@ public static class RingHealth
         else if (report.LoadBalancer.Stale)
             yield break;
         else if (report.Nodes.FirstOrDefault(n => n.State == NodeState.Alive) is { } alive && !report.Nodes.Any(n => n.InLoadBalancer))
-            yield return new("", ProblemKind.BalancerEmpty, "", commands.Verb($"explain {alive.Name}"));
+            yield return new("", ProblemKind.BalancerEmpty, "", commands.Verb($"explain {alive.Name}")) { Subject = alive.Name };
     }
 
     private static IEnumerable<RingProblem> OfRing(RingReport report, RingCommands commands)
@@ -110,10 +112,11 @@ public static class RingHealth
         if (alive.Length == 0)
         {
             // A start does not help a node that runs, for example one in maintenance.
-            var fix = report.Nodes.FirstOrDefault(n => Down(n).Count == 0) is { } running
-                ? commands.Verb($"explain {running.Name}")
+            var running = report.Nodes.FirstOrDefault(n => Down(n).Count == 0)?.Name;
+            var fix = running is not null
+                ? commands.Verb($"explain {running}")
                 : report.Nodes.Select(n => commands.Start(n.Name)).FirstOrDefault("");
-            yield return new("", ProblemKind.NoNodeAlive, "no node is alive", fix);
+            yield return new("", ProblemKind.NoNodeAlive, "no node is alive", fix) { Subject = running };
             yield break;
         }
         var broken = alive.Where(n => n.Replication != ReplicationState.Running || !Array.Exists(alive, s => s.Name == n.Source)).ToArray();
@@ -126,7 +129,7 @@ public static class RingHealth
                 : alive.Select(n => $"{n.Name} replicates from {n.Source}") // several closed rings
         );
         var look = (broken.FirstOrDefault() ?? unused.FirstOrDefault() ?? alive[0]).Name;
-        yield return new("", ProblemKind.RingOpen, links, commands.Verb($"explain {look}"));
+        yield return new("", ProblemKind.RingOpen, links, commands.Verb($"explain {look}")) { Subject = look };
     }
 
     private static IEnumerable<RingProblem> OfRows(IEnumerable<NodeStatus> nodes, RingCommands commands)
@@ -139,13 +142,16 @@ public static class RingHealth
             ProblemKind.RowsDiffer,
             $"{rows.Count} {(rows.Count == 1 ? "row is" : "rows are")} not the same on {string.Join(", ", rows.Nodes)}{example}",
             ConflictAdvice.Next(rows.Examples, commands)
-        );
+        )
+        {
+            Order = ConflictAdvice.NextOrder(rows.Examples),
+        };
     }
 
     private static IEnumerable<RingProblem> ProblemsOf(NodeStatus node, RingCommands commands)
     {
         var (name, why) = (node.Name, node.Why);
-        var rejoin = commands.Verb($"rejoin {name}");
+        var rejoin = new ConsoleOrder(ConsoleAction.Rejoin, name);
         var isPartlyUp = node is { Daemon.Up: false } && (node.Mysql.Up || node.Web.Up);
         if (node.State is NodeState.Suspect or NodeState.Unreachable && !isPartlyUp)
             yield return new(name, ProblemKind.NoAnswer, why, commands.Start(name));
@@ -163,7 +169,7 @@ public static class RingHealth
                     : commands.Restart(name, !node.Mysql.Up, !node.Daemon.Up, !node.Web.Up)
             );
         else if (node.WaitsInMaintenance())
-            yield return new(name, ProblemKind.NotInRing, why, commands.Verb($"maintenance off {name}"));
+            yield return new(name, ProblemKind.NotInRing, why, new(ConsoleAction.MaintenanceOff, name), commands);
         else if (node.State != NodeState.Alive)
             yield return new(name, ProblemKind.NotInRing, why, commands.Verb($"explain {name}"));
         else if (node is { Source: { } source, Replication: ReplicationState.Stopped })
@@ -171,12 +177,19 @@ public static class RingHealth
                 name,
                 ProblemKind.ReplicationStopped,
                 $"from {source}: {node.ReplicationError ?? "no error is reported"}",
-                rejoin
+                rejoin,
+                commands
             );
         else if (node is { CannotWrite: { } fault, ReadOnly: null, Draining: false })
             yield return new(name, ProblemKind.CannotWrite, fault.Reason, commands.Verb($"explain {name}"));
         else if (node is { Writable: false, ReadOnly: null, Draining: false })
-            yield return new(name, ProblemKind.CannotWrite, why.Length > 0 ? why : "its database server is closed for writes", rejoin);
+            yield return new(
+                name,
+                ProblemKind.CannotWrite,
+                why.Length > 0 ? why : "its database server is closed for writes",
+                rejoin,
+                commands
+            );
     }
 
     private static List<string> Down(NodeStatus node)
@@ -198,9 +211,9 @@ public static class RingHealth
     {
         var (name, explain) = (node.Name, commands.Verb($"explain {node.Name}"));
         if (node.State == NodeState.Maintenance)
-            yield return new(name, ProblemKind.InMaintenance, node.Why, commands.Verb($"maintenance off {name}"));
+            yield return new(name, ProblemKind.InMaintenance, node.Why, new(ConsoleAction.MaintenanceOff, name), commands);
         else if (node.WaitsInMaintenance())
-            yield return new(name, ProblemKind.InMaintenance, NodeLifecycle.ResyncWaits, commands.Verb($"maintenance off {name}"));
+            yield return new(name, ProblemKind.InMaintenance, NodeLifecycle.ResyncWaits, new(ConsoleAction.MaintenanceOff, name), commands);
         else if (node.IsOutOnPurpose())
             yield return new(name, node.State == NodeState.Left ? ProblemKind.Left : ProblemKind.Leaving, node.Why, "");
         else if (node is { State: NodeState.Alive, Why: "", WhyNoTraffic: { } said } && balancer is { Stale: false })

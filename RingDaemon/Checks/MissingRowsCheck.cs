@@ -45,6 +45,6 @@ public sealed class MissingRowsCheck(
             other is { Serving: true, WebUp: true, LacksRows: false, Heartbeats.CannotWrite: null }
         );
         WhyNoTraffic = hasBetter ? $"it lacks rows: {lack.Why}" : null;
-        return CheckResult.Problem(new(settings.Name, ProblemKind.LacksRows, lack.Why, commands.Verb("repair")));
+        return CheckResult.Problem(new(settings.Name, ProblemKind.LacksRows, lack.Why, new(ConsoleAction.Repair), commands));
     }
 }

@@ -40,7 +40,8 @@ public sealed class ReplicationFilterCheck(
                     settings.Name,
                     ProblemKind.IgnoresSchemas,
                     $"it could not apply one: {sources.IgnoresBecause ?? "the daemon was restarted since"}. The board is not affected",
-                    commands.Verb($"rejoin {settings.Name}")
+                    new(ConsoleAction.Rejoin, settings.Name),
+                    commands
                 )
             )
             : CheckResult.Passed;
@@ -71,7 +72,8 @@ public sealed class ReplicationFilterCheck(
                 settings.Name,
                 ProblemKind.SkipsChanges,
                 $"{evidence}. Its daemon removes this, but rows can be missing",
-                commands.Verb("checksum")
+                new(ConsoleAction.Checksum),
+                commands
             )
         );
     }

@@ -150,7 +150,7 @@ public sealed class SecondSourceCheck(
         await server.RemoveSecondAsync(cancel);
         audit.Add("replicate all changes again", evidence, "removed");
         var reason = $"{evidence}. Its daemon removes this, but rows can be missing";
-        return CheckResult.Problem(new(settings.Name, ProblemKind.SkipsChanges, reason, commands.Verb("checksum")));
+        return CheckResult.Problem(new(settings.Name, ProblemKind.SkipsChanges, reason, new(ConsoleAction.Checksum), commands));
     }
 
     private async Task PointAsync(Member source, ServerAddress address, CancellationToken cancel)
@@ -179,5 +179,9 @@ public sealed class SecondSourceCheck(
     }
 
     private CheckResult Warning(string reason, string? fix = null) =>
-        CheckResult.Warning(new(settings.Name, ProblemKind.NoSecondSource, reason, fix ?? commands.Verb($"rejoin {settings.Name}")));
+        CheckResult.Warning(
+            fix is null
+                ? new RingProblem(settings.Name, ProblemKind.NoSecondSource, reason, new(ConsoleAction.Rejoin, settings.Name), commands)
+                : new(settings.Name, ProblemKind.NoSecondSource, reason, fix)
+        );
 }

@@ -110,25 +110,12 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
     /// <summary>How far a node is behind.</summary>
     public string LagOf(NodeStatus node) => SourceOf(node) is not null && node.LagSeconds is { } lag ? T["OpsSeconds", lag] : Figure.None;
 
-    /// <summary>The action that does what the fix of a finding says; null if the operator must type it.</summary>
-    public ConsoleOrder? FixOf(RingProblem finding) =>
-        Array.Find<ConsoleOrder>(
-            [
-                new(ConsoleAction.Rejoin, finding.Node),
-                new(ConsoleAction.MaintenanceOff, finding.Node),
-                new(ConsoleAction.Repair),
-                new(ConsoleAction.Checksum),
-            ],
-            order => IsCommand(finding.Fix, order.Verb)
-        );
-
     /// <summary>Matches a fix that begins with a program. All others are advice in words.</summary>
     [GeneratedRegex(@"^(on [^:]+: )?(\S*/|(connect|dotnet|sudo|apt-get|\w+ctl|mysql\S*|mariadb\S*) )")]
     public static partial Regex ShellCommand();
 
     /// <summary>The node whose page shows more about a finding; null if there is none.</summary>
-    public NodeStatus? SubjectOf(RingProblem finding) =>
-        Find(finding.Node) ?? Report.Nodes.FirstOrDefault(n => IsCommand(finding.Fix, $"explain {n.Name}"));
+    public NodeStatus? SubjectOf(RingProblem finding) => Find(finding.Subject ?? finding.Node);
 
     /// <summary>The actions that a node can do now, the most common one first.</summary>
     public IEnumerable<ConsoleOrder> ActionsOf(NodeStatus node)
@@ -149,14 +136,4 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
 
     private bool LacksTraffic(NodeStatus node) =>
         Report.LoadBalancer is { Kind: not LoadBalancerKind.None, Stale: false } && !node.InLoadBalancer;
-
-    /// <summary>The fix is this verb and nothing else, except for the options that name the ring. Those differ between nodes.</summary>
-    private bool IsCommand(string fix, string verb)
-    {
-        var command = $"{Report.Commands?.Program ?? RingCommands.Launcher} {verb}";
-        var hasOptions =
-            fix.StartsWith($"{command} --data ", StringComparison.Ordinal)
-            || fix.StartsWith($"{command} --node ", StringComparison.Ordinal);
-        return fix == command || (hasOptions && !fix.Contains(" && ", StringComparison.Ordinal));
-    }
 }

@@ -74,5 +74,11 @@ public sealed class DeletedRowsCheck(Database database, Func<ServerIdentity?> id
     }
 
     private RingProblem Problem(KeyValuePair<string, string> oldest) =>
-        new(settings.Name, ProblemKind.RowsDeleted.With(oldest.Key), $"its oldest row, {oldest.Value}, is gone", commands.Verb("repair"));
+        new(
+            settings.Name,
+            ProblemKind.RowsDeleted.With(oldest.Key),
+            $"its oldest row, {oldest.Value}, is gone",
+            new(ConsoleAction.Repair),
+            commands
+        );
 }

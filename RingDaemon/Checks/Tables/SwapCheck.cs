@@ -47,7 +47,8 @@ public sealed class SwapCheck(
                     settings.Name,
                     ProblemKind.TableSwapped,
                     $"{TableNames.Some(swapped)}: {comparison.State}",
-                    commands.Verb(comparison.RowsAreMissing ? "repair" : "checksum")
+                    new(comparison.RowsAreMissing ? ConsoleAction.Repair : ConsoleAction.Checksum),
+                    commands
                 )
             )
             : CheckResult.Passed;
