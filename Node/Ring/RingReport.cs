@@ -115,12 +115,20 @@ public sealed record NodeStatus
     /// <summary>Why it does not serve, as text; empty if it does.</summary>
     public string Why { get; init; } = "";
 
+    /// <inheritdoc cref="NodeReport.Cause"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ProblemCause Cause { get; init; }
+
     /// <summary>Why it can be read but saves no posts (<c>minority: readonly</c>); null if that is not so.</summary>
     public string? ReadOnly { get; init; }
 
     /// <summary>An operator is taking it out of service: it accepts no new posts, and waits until another node has all of its
     /// data.</summary>
     public bool Draining { get; init; }
+
+    /// <inheritdoc cref="NodeReport.JoinsAsPlanned"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool JoinsAsPlanned { get; init; }
 
     /// <summary>What it does when it sees less than a majority; null if it does not answer.</summary>
     [JsonConverter(typeof(OptionalWordConverter<MinorityPolicy>))]

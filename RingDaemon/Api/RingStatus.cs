@@ -58,8 +58,10 @@ public static class RingStatus
             WhyNoTraffic = backend is { TakesTraffic: false, Why.Length: > 0 } ? backend.Why : null,
             Writable = answer?.Writable ?? false,
             Why = answer?.Why ?? (lost ? "it is off, stopped or frozen, or the network to it is broken" : "its daemon does not answer"),
+            Cause = answer?.Cause ?? ProblemCause.Unknown,
             ReadOnly = answer?.ReadOnly,
             Draining = answer?.Draining ?? false,
+            JoinsAsPlanned = answer?.JoinsAsPlanned ?? false,
             Zone = facts.Zone,
             Acknowledge = answer?.Acknowledge,
             Minority = answer?.Minority,
@@ -131,6 +133,7 @@ public static class RingStatus
             Daemon = new(settings.Daemon.Url, true),
             ServerId = answer.ServerId,
             Why = answer.Why,
+            Cause = answer.Cause,
             Zone = settings.Zone,
             Acknowledge = answer.Acknowledge,
             Minority = answer.Minority,
@@ -162,6 +165,10 @@ public static class RingStatus
         var present = me with { InLoadBalancer = known.InLoadBalancer, Logs = known.Logs };
         return ring with { Nodes = [.. ring.Nodes.Select(n => n == known ? present : n)] };
     }
+
+    /// <summary>The nodes that served before a planned join still form a ring.</summary>
+    public static bool IsClosedBesidesJoins(this RingReport report) =>
+        report.Nodes.Any(n => n.JoinsAsPlanned) && IsClosed([.. report.Nodes.Where(n => !n.JoinsAsPlanned)]);
 
     private static bool IsClosed(IReadOnlyList<NodeStatus> nodes) =>
         RingLinks.AreClosed(

@@ -17,20 +17,21 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
         {
             (true, true) => T["OpsCanPost"],
             (true, false) => T["OpsHealthy"],
-            _ => $"{Effect} {T.Count("OpsProblems", Report.Problems.Count)}",
+            _ when WaitsForJoin => $"{Effect} {T["OpsJoining"]}",
+            _ => $"{Effect} {T.Count("OpsProblems", Report.Problems.Count(p => !p.IsPlanned))}",
         };
+
+    /// <summary>The ring is not healthy yet, but only because a node joins as planned.</summary>
+    public bool WaitsForJoin => Report.Problems.Count > 0 && Report.Problems.All(p => p.IsPlanned);
 
     /// <summary>The board works, and has no other member.</summary>
-    public bool IsOneServer => Report.Healthy && Report.Nodes.Count(node => node.State != NodeState.Left) == 1;
+    public bool IsOneServer => Report.Healthy && !HasSeveralNodes;
+
+    /// <summary>Otherwise the console leaves out what needs a ring.</summary>
+    public bool HasSeveralNodes => Report.Nodes.Count(node => node.State != NodeState.Left) != 1;
 
     /// <summary>Whether the posts of every node reach all others.</summary>
-    public string Shape =>
-        Report.Ring.Closed switch
-        {
-            true when IsOneServer => T.Count("Overview.Servers", 1),
-            true => T["OpsRingClosed"],
-            false => T["OpsRingOpen"],
-        };
+    public string Shape => Report.Ring.Closed ? T["OpsRingClosed"] : T["OpsRingOpen"];
 
     private string Effect => CanPost ? T["OpsCanPost"] : T["OpsCannotPost"];
 
@@ -57,7 +58,7 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
     /// <summary>The problems and then the warnings: those of the ring and of one node, or all if <paramref name="node"/> is null.</summary>
     public IEnumerable<(RingProblem Finding, bool IsProblem)> Findings(string? node) =>
         Report
-            .Problems.Select(p => (Finding: p, IsProblem: true))
+            .Problems.Select(p => (Finding: p, IsProblem: !p.IsPlanned))
             .Concat(Report.Warnings.Select(w => (Finding: w, IsProblem: false)))
             .Where(f => node is null || f.Finding.Node.Length == 0 || f.Finding.Node == node);
 
@@ -109,48 +110,30 @@ public sealed partial record RingState(RingReport Report, IReadOnlyList<NodeFigu
     /// <summary>How far a node is behind.</summary>
     public string LagOf(NodeStatus node) => SourceOf(node) is not null && node.LagSeconds is { } lag ? T["OpsSeconds", lag] : Figure.None;
 
-    /// <summary>The action that does what the fix of a finding says; null if the operator must type it.</summary>
-    public ConsoleOrder? FixOf(RingProblem finding) =>
-        Array.Find<ConsoleOrder>(
-            [
-                new(ConsoleAction.Rejoin, finding.Node),
-                new(ConsoleAction.MaintenanceOff, finding.Node),
-                new(ConsoleAction.Repair),
-                new(ConsoleAction.Checksum),
-            ],
-            order => IsCommand(finding.Fix, order.Verb)
-        );
-
     /// <summary>Matches a fix that begins with a program. All others are advice in words.</summary>
     [GeneratedRegex(@"^(on [^:]+: )?(\S*/|(connect|dotnet|sudo|apt-get|\w+ctl|mysql\S*|mariadb\S*) )")]
     public static partial Regex ShellCommand();
 
     /// <summary>The node whose page shows more about a finding; null if there is none.</summary>
-    public NodeStatus? SubjectOf(RingProblem finding) =>
-        Find(finding.Node) ?? Report.Nodes.FirstOrDefault(n => IsCommand(finding.Fix, $"explain {n.Name}"));
+    public NodeStatus? SubjectOf(RingProblem finding) => Find(finding.Subject ?? finding.Node);
 
     /// <summary>The actions that a node can do now, the most common one first.</summary>
-    public static IEnumerable<ConsoleOrder> ActionsOf(NodeStatus node)
+    public IEnumerable<ConsoleOrder> ActionsOf(NodeStatus node)
     {
         if (!node.Daemon.Up || node.State is NodeState.Leaving or NodeState.Left)
             yield break;
-        yield return new(node.State == NodeState.Maintenance ? ConsoleAction.MaintenanceOff : ConsoleAction.MaintenanceOn, node.Name);
+        if (node.State == NodeState.Maintenance)
+            yield return new(ConsoleAction.MaintenanceOff, node.Name);
+        if (!HasSeveralNodes)
+            yield break;
+        if (node.State != NodeState.Maintenance)
+            yield return new(ConsoleAction.MaintenanceOn, node.Name);
         yield return new(ConsoleAction.Rejoin, node.Name);
         yield return new(ConsoleAction.Leave, node.Name);
     }
 
-    private bool HasProblem(NodeStatus node) => Report.Problems.Any(p => p.Node == node.Name);
+    private bool HasProblem(NodeStatus node) => Report.Problems.Any(p => p.Node == node.Name && !p.IsPlanned);
 
     private bool LacksTraffic(NodeStatus node) =>
         Report.LoadBalancer is { Kind: not LoadBalancerKind.None, Stale: false } && !node.InLoadBalancer;
-
-    /// <summary>The fix is this verb and nothing else, except for the options that name the ring. Those differ between nodes.</summary>
-    private bool IsCommand(string fix, string verb)
-    {
-        var command = $"{Report.Commands?.Program ?? RingCommands.Launcher} {verb}";
-        var hasOptions =
-            fix.StartsWith($"{command} --data ", StringComparison.Ordinal)
-            || fix.StartsWith($"{command} --node ", StringComparison.Ordinal);
-        return fix == command || (hasOptions && !fix.Contains(" && ", StringComparison.Ordinal));
-    }
 }
