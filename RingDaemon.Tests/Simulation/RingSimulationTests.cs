@@ -240,6 +240,40 @@ public class RingSimulationTests
     [InlineData(
         "seed 1; nodes 4; engine MySQL; lasts 60; post-every 0.200; at 2 cut-before n3 for 40; at 12 clone-identity n3 n1; at 13 recover n3"
     )]
+    // n2 copies rows from n3, whose log is then reset. When no other node serves, n2 is the first by name.
+    [InlineData(
+        "seed 335; nodes 5; engine MariaDB; latency 0.015; uneven-links yes; zones 2; acknowledge All; at 2.992 kill-server n1; "
+            + "at 5.078 freeze-server n1 for 2.834; at 6.567 cut n5 n3 for 6.300; at 8.173 flap-daemon n4 of 3; at 8.941 reset-log n2; "
+            + "at 10.266 cut n3 n4 for 9.139; at 13.043 step-clock n3 of 11; at 14.449 advance-clock n4 for 3.012 of 7; "
+            + "at 14.983 isolate n5 for 1.879; at 16.246 isolate n1 for 0.144; at 18.435 freeze-node n5 for 1.915; "
+            + "at 18.517 slow-disk n2 for 9.885; at 19.849 reset-log n3; at 21.527 step-clock n2 of 44; "
+            + "at 23.627 drop-large-one-way n5 n2 for 7.220; at 23.918 purge-logs n4; at 24.111 kill-node n1; "
+            + "at 26.540 freeze-node n4 for 4.434; at 28.811 lose-machine n4; at 29.793 lose-disk n5; "
+            + "at 30.676 cut-one-way n2 n1 for 6.275; at 31.468 purge-logs n5"
+    )]
+    // n5 took n2 as its source just after a reset, and got another post under a GTID that the others had.
+    [InlineData(
+        "seed 548; nodes 5; engine MySQL; latency 0.014; uneven-links yes; zones 2; at 3.705 rejoin n3; "
+            + "at 5.714 slow-apply n5 for 1.983; at 8.134 cut-before n2 for 5.815; at 8.890 reset-log n2; "
+            + "at 11.110 restore-backup n3 for 2.687; at 11.294 flap-server n5 of 6; at 12.243 cut n5 n1 for 2.202; "
+            + "at 13.044 freeze-node n3 for 0.617; at 15.951 drop-large n4 for 6.604; at 16.119 maintain n3 for 0.238; "
+            + "at 17.430 purge-logs n3; at 18.136 flap-server n4 of 5; at 18.261 purge-logs n5; "
+            + "at 20.854 advance-clock n5 for 13.545 of 29; at 21.542 reset-log n2; at 23.563 flap-server n5 of 5; "
+            + "at 25.652 reset-log n2; at 26.081 lose-machine n2; at 27.564 recover n5; at 29.881 drop-large-one-way n4 n1 for 0.831; "
+            + "at 31.423 cut n3 n1 for 1.974"
+    )]
+    // A log was reset again before the first check after its resync.
+    [InlineData(
+        "seed 2499; nodes 3; engine MariaDB; latency 0.008; zones 2; acknowledge All; at 3.030 recover n2; "
+            + "at 5.136 slow-apply n3 for 9.355; at 6.331 kill-server n2; at 7.850 kill-daemon n1; at 8.635 delete-rows n3 of 2; "
+            + "at 11.522 cut n2 n3 for 7.336; at 11.752 rejoin n3; at 14.735 cut-one-way n2 n1 for 0.902; "
+            + "at 15.713 isolate n2 for 4.596; at 15.818 reset-log n3; at 18.499 slow-disk n3 for 5.078; "
+            + "at 20.282 cut-one-way n1 n3 for 4.195; at 21.843 cut-one-way n3 n1 for 5.314; at 24.490 isolate n1 for 7.349; "
+            + "at 26.700 cut-one-way n1 n3 for 8.234; at 28.238 slow-disk n3 for 6.783; at 28.446 reset-log n3; "
+            + "at 28.782 slow-apply n3 for 8.707; at 29.708 kill-daemon n2; at 30.712 cut n2 n1 for 8.764; at 31.711 leave n3"
+    )]
+    // n4 returns while broken links keep n3 out of the ring.
+    [InlineData("nodes 4; engine MySQL; at 16.683 drop-large n3 for 19.016; at 23.823 kill-node n4")]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 
@@ -301,11 +335,6 @@ public class RingSimulationTests
         var runs = await ResetAtEachTenthAsync("nodes 3; engine MySQL; zones 1; lasts 10; at 2 reset-log n2", 45, 60);
         Assert.Equal((1, 2), (Count(runs[0], "n2: stop serving"), Count(runs[^1], "n2: stop serving")));
     }
-
-    /// <summary>n2 copies rows from n3, whose log is then reset. When no other node serves, n2 begins first.</summary>
-    [Fact]
-    public Task The_ring_closes_around_a_node_that_began_first_without_the_transactions_of_its_resync() =>
-        Hold(_ => StoryDraw.Resets(335), count: 1);
 
     /// <summary>The repair copies rows from n1 to n3, whose replication is stopped. Then n1 loses its disk, so no log has them.</summary>
     [Fact]
