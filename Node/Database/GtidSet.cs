@@ -16,42 +16,44 @@ public sealed class GtidSet : IEquatable<GtidSet>
     /// <param name="Last">The last sequence number, inclusive.</param>
     public readonly record struct Range(long First, long Last);
 
-    private readonly ImmutableSortedDictionary<string, ImmutableArray<Range>> _origins;
+    private readonly record struct Entry(string Origin, ImmutableArray<Range> Ranges);
+
+    /// <summary>Sorted by origin, each with at least one range. A set has few origins, so an array is much faster than a tree.</summary>
+    private readonly Entry[] _origins;
 
     /// <summary>The server that wrote the last transaction of a MariaDB domain, if it is not the server with the domain's number.</summary>
     private readonly ImmutableDictionary<string, string> _writers;
 
-    private GtidSet(
-        Engine engine,
-        ImmutableSortedDictionary<string, ImmutableArray<Range>> origins,
-        ImmutableDictionary<string, string>? writers = null
-    ) => (Engine, _origins, _writers) = (engine, origins, writers ?? ImmutableDictionary<string, string>.Empty);
+    private GtidSet(Engine engine, Entry[] origins, ImmutableDictionary<string, string>? writers = null) =>
+        (Engine, _origins, _writers) = (engine, origins, writers ?? ImmutableDictionary<string, string>.Empty);
 
     public Engine Engine { get; }
 
-    public static GtidSet Empty(Engine engine) =>
-        new(engine, ImmutableSortedDictionary.Create<string, ImmutableArray<Range>>(StringComparer.Ordinal));
+    public static GtidSet Empty(Engine engine) => new(engine, []);
 
-    public bool IsEmpty => _origins.IsEmpty;
+    public bool IsEmpty => _origins.Length == 0;
 
     /// <summary>The origins: server UUIDs, perhaps with a tag, or domains.</summary>
-    public IEnumerable<string> Origins => _origins.Keys;
+    public IEnumerable<string> Origins => _origins.Select(o => o.Origin);
 
     /// <summary>The ranges of one origin; empty if it has none.</summary>
-    public ImmutableArray<Range> this[string origin] => _origins.TryGetValue(origin, out var ranges) ? ranges : [];
+    public ImmutableArray<Range> this[string origin]
+    {
+        get
+        {
+            foreach (var entry in _origins)
+                if (entry.Origin == origin)
+                    return entry.Ranges;
+            return [];
+        }
+    }
 
     /// <summary>The number of transactions.</summary>
-    public long Count => _origins.Values.Sum(ranges => ranges.Sum(r => r.Last - r.First + 1));
+    public long Count => _origins.Sum(o => o.Ranges.Sum(r => r.Last - r.First + 1));
 
     /// <param name="origins">The ranges of each origin, in any order. Origins without ranges are left out.</param>
     public static GtidSet Of(Engine engine, IEnumerable<KeyValuePair<string, IEnumerable<Range>>> origins) =>
-        new(
-            engine,
-            origins
-                .Select(o => KeyValuePair.Create(o.Key, Normalise(o.Value)))
-                .Where(o => !o.Value.IsEmpty)
-                .ToImmutableSortedDictionary(StringComparer.Ordinal)
-        );
+        new(engine, Sorted(origins.Select(o => new Entry(o.Key, Normalise([.. o.Value])))));
 
     /// <exception cref="FormatException">The text is not a position in this engine's notation.</exception>
     public static GtidSet Parse(Engine engine, string? text)
@@ -65,35 +67,41 @@ public sealed class GtidSet : IEquatable<GtidSet>
             else
                 ParseMySql(part, origins);
         }
-        return new(engine, origins.ToImmutableSortedDictionary(o => o.Key, o => Normalise(o.Value), StringComparer.Ordinal), writers);
+        return new(engine, Sorted(origins.Select(o => new Entry(o.Key, Normalise([.. o.Value])))), writers);
     }
 
     /// <summary>The transactions of one origin.</summary>
     public GtidSet Only(string origin) =>
-        _origins.TryGetValue(origin, out var ranges) ? new(Engine, Empty(Engine)._origins.Add(origin, ranges), _writers) : Empty(Engine);
+        this[origin] is { IsEmpty: false } ranges ? new(Engine, [new(origin, ranges)], _writers) : Empty(Engine);
 
     /// <summary>This set with the next transaction of an origin.</summary>
     public GtidSet WithOneMoreOf(string origin)
     {
         var next = this[origin] is [.., var last] ? last.Last + 1 : 1;
-        return new(Engine, _origins.SetItem(origin, Normalise([.. this[origin], new Range(next, next)])), _writers.Remove(origin));
+        return Union(new(Engine, [new(origin, [new(next, next)])]));
     }
 
     /// <exception cref="ArgumentException">The other set is of another engine.</exception>
-    public bool Contains(GtidSet other) => SameEngine(other)._origins.All(o => Subtract(o.Value, this[o.Key]).IsEmpty);
+    public bool Contains(GtidSet other)
+    {
+        foreach (var (origin, ranges) in SameEngine(other)._origins)
+            if (!Subtract(ranges, this[origin]).IsEmpty)
+                return false;
+        return true;
+    }
 
     /// <exception cref="ArgumentException">The other set is of another engine.</exception>
     public GtidSet Union(GtidSet other)
     {
         SameEngine(other);
-        var (result, writers) = (_origins.ToBuilder(), _writers);
+        var (result, writers) = (_origins.Where(o => other[o.Origin].IsEmpty).ToList(), _writers);
         foreach (var (origin, ranges) in other._origins)
         {
             if (this[origin] is not [.., var last] || last.Last < ranges[^1].Last)
                 writers = other._writers.TryGetValue(origin, out var writer) ? writers.SetItem(origin, writer) : writers.Remove(origin);
-            result[origin] = Normalise([.. this[origin], .. ranges]);
+            result.Add(new(origin, Normalise([.. this[origin], .. ranges])));
         }
-        return new(Engine, result.ToImmutable(), writers);
+        return new(Engine, Sorted(result), writers);
     }
 
     /// <summary>The transactions that are not in <paramref name="other"/>.</summary>
@@ -101,13 +109,13 @@ public sealed class GtidSet : IEquatable<GtidSet>
     public GtidSet Except(GtidSet other)
     {
         SameEngine(other);
-        var result = Empty(Engine)._origins.ToBuilder();
+        List<Entry> result = [];
         foreach (var (origin, ranges) in _origins)
         {
             if (Subtract(ranges, other[origin]) is { IsEmpty: false } left)
-                result[origin] = left;
+                result.Add(new(origin, left));
         }
-        return new(Engine, result.ToImmutable(), _writers);
+        return new(Engine, [.. result], _writers);
     }
 
     /// <summary>Whether both have the same transactions.</summary>
@@ -207,22 +215,33 @@ public sealed class GtidSet : IEquatable<GtidSet>
         ranges.Add(range);
     }
 
-    /// <summary>Sorts the ranges and joins adjacent ones.</summary>
-    private static ImmutableArray<Range> Normalise(IEnumerable<Range> ranges)
+    private static Entry[] Sorted(IEnumerable<Entry> entries)
     {
-        var result = new List<Range>();
-        foreach (var range in ranges.OrderBy(r => r.First))
-        {
-            if (result.Count > 0 && range.First - 1 <= result[^1].Last)
-                result[^1] = new(result[^1].First, Math.Max(result[^1].Last, range.Last));
-            else
-                result.Add(range);
-        }
+        var result = entries.ToList();
+        result.RemoveAll(entry => entry.Ranges.IsEmpty);
+        result.Sort((one, other) => string.CompareOrdinal(one.Origin, other.Origin));
         return [.. result];
+    }
+
+    /// <summary>Sorts the ranges and joins adjacent ones. It changes its argument.</summary>
+    private static ImmutableArray<Range> Normalise(Span<Range> ranges)
+    {
+        ranges.Sort((one, other) => one.First.CompareTo(other.First));
+        var count = 0;
+        foreach (var range in ranges)
+        {
+            if (count > 0 && range.First - 1 <= ranges[count - 1].Last)
+                ranges[count - 1] = new(ranges[count - 1].First, Math.Max(ranges[count - 1].Last, range.Last));
+            else
+                ranges[count++] = range;
+        }
+        return [.. ranges[..count]];
     }
 
     private static ImmutableArray<Range> Subtract(ImmutableArray<Range> from, ImmutableArray<Range> what)
     {
+        if (from is [var only] && what is [var all] && all.First <= only.First && only.Last <= all.Last)
+            return []; // the usual case
         var result = new List<Range>();
         foreach (var range in from)
         {
