@@ -26,6 +26,14 @@ public class StoryTests
     }
 
     [Fact]
+    public void Most_drawn_rings_have_a_second_source_and_a_written_story_only_if_it_says_so()
+    {
+        Func<ulong, Story>[] draws = [seed => StoryDraw.Of(seed, 2, 5), StoryDraw.Partitions, StoryDraw.ShortPauses];
+        Assert.All(draws, draw => Assert.InRange(Enumerable.Range(1, 100).Count(seed => draw((ulong)seed).SecondSource), 60, 90));
+        Assert.False(StoryText.Read("nodes 3").SecondSource);
+    }
+
+    [Fact]
     public void A_line_is_a_setting_or_a_fault()
     {
         var story = StoryText.Read("seed 7; nodes 3; engine mysql\n# a remark\nat 3.000 cut n1 n3 for 4.2\nat 1 kill-server n2");

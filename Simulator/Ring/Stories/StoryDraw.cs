@@ -31,6 +31,7 @@ internal static class StoryDraw
             Skew = chance.Below(3) == 0 ? TimeSpan.FromHours(1) : TimeSpan.Zero,
             // A stream of its own: what older seeds draw besides stays what it was.
             Minority = new Prng(seed ^ 0x4D494E4F52495459).Below(4) == 0 ? MinorityPolicy.ReadOnly : MinorityPolicy.Writable,
+            SecondSource = HasSecondSource(seed),
         };
         return story with { Faults = Faults(chance, story) };
     }
@@ -186,6 +187,7 @@ internal static class StoryDraw
             Zones = 1 + chance.Below(3),
             Acknowledge = Acknowledgement.One, // so that a side without another zone acknowledges posts too
             Minority = MinorityPolicy.ReadOnly,
+            SecondSource = HasSecondSource(seed),
             Lasts = TimeSpan.FromSeconds(60),
         };
         var faults = ImmutableArray.CreateBuilder<Fault>();
@@ -275,9 +277,13 @@ internal static class StoryDraw
             Latency = TimeSpan.FromMilliseconds(2 + chance.Below(20)),
             UnevenLinks = chance.Below(2) == 0,
             Loss = OneOf(chance, 0, 0.01, 0.02),
+            SecondSource = HasSecondSource(seed),
         };
         return (story, chance);
     }
+
+    /// <summary>New rings have a second source, so three of four stories have one. Its own stream changes nothing else.</summary>
+    private static bool HasSecondSource(ulong seed) => new Prng(seed ^ 0x5345434F4E44).Below(4) != 0;
 
     private static Fault Pause(Prng chance, Story story, TimeSpan at, TimeSpan lasts) =>
         new(at, OneOf(chance, FaultKinds.FreezeDaemon, FaultKinds.FreezeServer, FaultKinds.FreezeNode), $"n{1 + chance.Below(story.Nodes)}")
