@@ -112,18 +112,14 @@ public class AgentCoreTests
     public void No_node_may_catch_up_from_the_part_of_the_log_whose_rows_were_copied()
     {
         Serving();
-        Tell(
-            new AgentInput.Damaged(Lost),
-            new AgentInput.ResyncEnded(new(null, Mine, MustReach: Donors)),
-            Server("n2"),
-            Compared(done: true)
-        );
+        Tell(new AgentInput.Damaged(Lost), new AgentInput.ResyncEnded(new(null, Mine, Donors)));
         var announced = Find<AgentEffect.Announce>()!;
-        Assert.Equal((Phase.Serving, $"{Donors}"), (announced.Phase, Find<AgentEffect.SaveHistory>()!.History.Gaps));
+        Assert.Equal((Phase.Joining, $"{Donors}"), (announced.Phase, Find<AgentEffect.SaveHistory>()!.History.Gaps));
         var facts = (Three.Find("n3")!.Facts with { Engine = Donors.Engine }).With(new(GtidSet.Empty(Donors.Engine), 0), announced.Gaps);
         Assert.False(RetentionFloor.Lacking(facts, GtidSet.Parse(Donors.Engine, "1-1-5,2-2-8")).IsEmpty);
         Assert.True(RetentionFloor.Lacking(facts, Donors).IsEmpty);
-        Assert.Equal("1-1-7", Done<AgentEffect.Announce>(new AgentInput.RowsCopied(GtidSet.Parse(Donors.Engine, "1-1-7")))!.Gaps);
+        Tell(Server("n2"));
+        Assert.Equal("1-1-7,2-2-9", Done<AgentEffect.Announce>(new AgentInput.RowsCopied(GtidSet.Parse(Donors.Engine, "1-1-7")))!.Gaps);
     }
 
     /// <summary>After RESET MASTER, new posts get GTIDs that the other servers have already seen, so they skip them.</summary>
@@ -207,37 +203,31 @@ public class AgentCoreTests
             Compared(done: false, Lost)
         );
         Tell(new AgentInput.ResyncEnded(new(null, Mine, Donors)));
-        Assert.Equal(Donors, Done<AgentEffect.Compare>(Server(null))!.MustReach);
+        Assert.Equal(Donors, Done<AgentEffect.Compare>(Server(null))!.Gaps);
         Tell(Compared(done: false));
         Assert.Null(Find<AgentEffect.ResyncCompleted>());
-        Assert.Equal(Donors, Find<AgentEffect.Compare>()!.MustReach);
+        Assert.Equal(Donors, Find<AgentEffect.Compare>()!.Gaps);
         Tell(new AgentInput.SourceChanged(new("n2", null, false)), Server("n2"));
         Assert.NotNull(Done<AgentEffect.ResyncCompleted>(Compared(done: true)));
         Assert.Equal(Phase.Serving, _n3.Report.Phase);
     }
 
+    /// <summary>Its server can be an older copy, from before it had reached them.</summary>
     [Fact]
-    public void A_server_that_loses_its_donor_serves_alone_and_compares_again_when_another_member_serves()
+    public void The_next_daemon_must_reach_the_gaps_too()
     {
-        Tell(
-            new AgentInput.Joined(null, null),
-            new AgentInput.ViewChanged(Three, Complete: true),
-            Server("n2"),
-            Compared(done: false, Lost)
-        );
-        Tell(
-            new AgentInput.ResyncEnded(new(null, Mine, Donors)),
-            new AgentInput.ViewChanged(Members.View("n1! n2! n3"), Complete: true),
-            Server(null)
-        );
-        var reached = GtidSet.Parse(Donors.Engine, "1-1-5,2-2-4");
-        var alone = new AgentInput.Compared(new(Done: true, null, 0, 0, Unreached: Donors.Except(reached)));
-        Assert.NotNull(Done<AgentEffect.ResyncCompleted>(alone)); // a restarted daemon must not wait for a donor
-        Assert.Equal($"{reached}", Find<AgentEffect.Announce>()!.Gaps);
-        Assert.Equal(Phase.Serving, _n3.Report.Phase);
+        Tell(new AgentInput.Joined(null, ServerHistory.First(Mine) with { Gaps = $"{Donors}" }));
         Tell(new AgentInput.ViewChanged(Three, Complete: true));
-        Assert.Equal(Phase.Joining, _n3.Report.Phase);
-        Assert.Equal(Donors, Find<AgentEffect.Compare>()!.MustReach);
+        Assert.Equal(Donors, Done<AgentEffect.Compare>(Server(null))!.Gaps);
+    }
+
+    [Fact]
+    public void A_reset_before_the_first_check_after_a_resync_is_noticed()
+    {
+        Serving();
+        Tell(new AgentInput.Damaged(Lost), new AgentInput.ResyncEnded(new(null, Mine, Donors) { Log = new(1, 300, 1) }));
+        Tell(Server(null, new(1, 300, 0)));
+        Assert.Equal(DamageKind.LogReset, _n3.Report.Condition.Damage?.Kind);
     }
 
     /// <summary>The identity may belong to a member that cannot be reached.</summary>

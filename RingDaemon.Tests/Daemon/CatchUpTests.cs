@@ -25,24 +25,20 @@ public sealed class CatchUpTests
     public async Task A_flood_that_never_lets_a_node_become_level_does_not_keep_it_out(int written, int applied) =>
         Assert.True(await LackingAtEndAsync(written, applied) > 10);
 
-    /// <summary>A node can begin first although it lacks transactions. If it then took the position of its resync as reached, it would
-    /// report transactions as purged that no node has, and nobody could ever replicate from it.</summary>
+    /// <summary>The node is at 5. It has the rows up to its gaps, but only their transactions can take them to other nodes.</summary>
     [Theory]
-    [InlineData(5, null)]
-    [InlineData(20, 15L)]
-    public async Task A_node_that_is_behind_knows_what_it_lacks_of_the_position_of_its_resync(int mustReach, long? lacking)
+    [InlineData("n1", 5, 5, true, null)]
+    [InlineData("n1!", 5, 5, true, null)]
+    [InlineData("n1", 8, 8, false, null)]
+    [InlineData("n1", 5, 8, false, DamageKind.LogsPurged)]
+    [InlineData("n1!", 8, 8, false, DamageKind.LogsPurged)]
+    public async Task A_node_reaches_its_gaps_or_needs_another_resync(string other, int has, int gaps, bool done, DamageKind? damage)
     {
-        using var peers = new Peers(_ => new Source { Last = 10 });
+        using var peers = new Peers(_ => new Source { Last = has });
         var catchUp = new CatchUp(new FakeServer { Position = UpTo(5) }, peers);
-        var result = await catchUp.LookAsync(
-            Members.View("n1").Members,
-            "n1",
-            "2",
-            UpTo(mustReach),
-            [],
-            TestContext.Current.CancellationToken
-        );
-        Assert.Equal((false, lacking), (result!.Done, result.Unreached?.Count));
+        var others = Members.View(other).TrustworthyExcept("n2").ToArray();
+        var result = await catchUp.LookAsync(others, "n1", "2", UpTo(gaps), [], TestContext.Current.CancellationToken);
+        Assert.Equal((done, damage), (result!.Done, result.Damage?.Kind));
     }
 
     /// <summary>Between two comparisons, n1 writes so many transactions, and the node applies at most so many.</summary>

@@ -117,7 +117,7 @@ public sealed class ResyncTests
         Assert.True(node.Resync(killAt: int.MaxValue, alone: true));
         Assert.Equal(GtidSet.Parse(Engine.MariaDB, position), node.Server.Position);
         Assert.Null(node.File.Current);
-        Assert.Null(node.MustReach);
+        Assert.Equal(node.Server.Position, node.MustReach);
     }
 
     [Fact]
@@ -257,7 +257,7 @@ public sealed class ResyncTests
                     .RunAsync(Damage, alone ? null : Donor, CancellationToken.None)
                     .GetAwaiter()
                     .GetResult();
-                MustReach = result.MustReach;
+                MustReach = result.Gaps;
                 return result.Fault is null;
             }
             catch (KilledException)

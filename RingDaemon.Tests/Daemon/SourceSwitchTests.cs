@@ -45,6 +45,29 @@ public sealed class SourceSwitchTests
         Assert.Equal(7500, server.Lacking);
     }
 
+    /// <summary>Its log was reset, and its daemon has not noticed that yet.</summary>
+    [Fact]
+    public async Task A_member_whose_server_lacks_what_its_daemon_reports_is_no_source()
+    {
+        var server = new FakeServer
+        {
+            Position = GtidSet.Parse(Engine.MariaDB, "1-1-40"),
+            Status = new(There, true, false, true, 0, null, 0),
+        };
+        var none = GtidSet.Empty(Engine.MariaDB);
+        using var peers = new Peers(_ => new Standing(new(none, none, new(Engine.MariaDB, "MariaDB 10.11.19", 2, "2"))));
+        var facts = SimulatedNode.FactsOf("n2") with { MysqlHost = There.Host, MysqlPort = There.Port, Floor = "1-1-30" };
+        var change = new SourceSwitch(server, peers, new("r", "r"), tls: false, new FakeAudit(), new(), TimeProvider.System);
+        var ended = await change.ApplyAsync(
+            new RingEffect.PointAt(new Member(facts, 1, Liveness.Alive), "it is before me"),
+            server.Identity,
+            server.Status,
+            TestContext.Current.CancellationToken
+        );
+        Assert.Equal((true, false), (ended.BlamesMember, ended.LogsPurged));
+        Assert.Contains("lacks 1-1-30", ended.Refusal, StringComparison.Ordinal);
+    }
+
     /// <summary>The filter with which the server gets past the transaction; null if no filter helps.</summary>
     [Theory, Trait("Run", "slow")]
     [InlineData(ReplicationFilter.BoardAndAccounts)]

@@ -214,6 +214,14 @@ public abstract class ServerStories(TestServers servers, Engine engine)
         before = await server.Replication.LogEndAsync();
         await server.AdminAsync($"{reset} TO 1000");
         Assert.True((await server.Replication.LogEndAsync()).IsBefore(before));
+
+        // A log that a resync has just begun is shorter than the one after the reset.
+        var others = engine == Engine.MariaDB ? "77-77-5" : "00000000-0000-0000-0000-000000000001:1-5";
+        await server.Replication.AdoptAsync(GtidSet.Parse(engine, others));
+        before = await server.Replication.LogEndAsync();
+        await server.AdminAsync(reset);
+        await server.WriteAsync(1);
+        Assert.True((await server.Replication.LogEndAsync()).IsBefore(before));
         foreach (var each in pair)
             each.Dispose();
     }

@@ -12,9 +12,7 @@ namespace Connect.RingDaemon.Daemon;
 /// <param name="Missing">How many transactions of its goal it still lacks.</param>
 /// <param name="Written">The number of its server's own last transaction; 0 if there is none.</param>
 /// <param name="Sent">Its source has some of the missing transactions.</param>
-/// <param name="Unreached">The transactions that it lacks of the position that a resync requires; null if there are none. If no other
-/// member serves, it can serve without them.</param>
-public sealed record CatchUpResult(bool Done, Damage? Damage, long Missing, long Written, bool Sent = false, GtidSet? Unreached = null);
+public sealed record CatchUpResult(bool Done, Damage? Damage, long Missing, long Written, bool Sent = false);
 
 /// <summary>
 /// Compares a joining node with the members that answer. Its goal is the position that the serving members had at the first comparison.
@@ -44,8 +42,7 @@ public class CatchUp(IReplicationServer server, Peers peers)
     /// <param name="others">The other members whose servers are up.</param>
     /// <param name="source">The member from which this node replicates, or null.</param>
     /// <param name="origin">The origin in the GTIDs of this server's own transactions.</param>
-    /// <param name="mustReach">A position that it must also reach, because a resync (<see cref="Resync"/>) has already copied its rows; or
-    /// null.</param>
+    /// <param name="gaps">As <see cref="ServerHistory.Gaps"/>. They are a part of the goal.</param>
     /// <param name="apart">Members whose data cannot arrive over broken links. They count only if no other one answers.</param>
     /// <param name="cancel">Ends the comparison.</param>
     /// <returns>Null if <see cref="Restart"/> was called meanwhile.</returns>
@@ -53,7 +50,7 @@ public class CatchUp(IReplicationServer server, Peers peers)
         IReadOnlyCollection<Member> others,
         string? source,
         string origin,
-        GtidSet? mustReach,
+        GtidSet? gaps,
         IReadOnlyCollection<string> apart,
         CancellationToken cancel
     )
@@ -78,23 +75,29 @@ public class CatchUp(IReplicationServer server, Peers peers)
                 written
             );
         }
-        var unreached = mustReach is null || own.Contains(mustReach) ? null : mustReach.Except(own);
+        gaps ??= GtidSet.Empty(own.Engine);
+        bool Serves(Member member) => member.Facts.Phase is Phase.Serving or Phase.Leaving && !apart.Contains(member.Name);
+        var serves = answered.Where(a => Serves(a.Member)).ToArray();
+        var latest = Union(serves.Select(a => a.Position.Executed));
+        // Without these transactions, the copied rows would stay on this server only. Another resync passes them on.
+        if (gaps.Except(own).Except(latest) is { IsEmpty: false } gone)
+        {
+            var why = $"this server received the rows of {gone.Count} transactions ({gone}), but no serving member has these transactions";
+            return new(false, new(DamageKind.LogsPurged, why), gone.Count, written);
+        }
         if (answers.Length == 0)
-            return new(others.Count == 0, null, 0, written, Unreached: unreached);
+            return new(others.Count == 0, null, 0, written);
         foreach (var (member, position) in answered)
             _goals.TryAdd((member.Name, position.Identity.Origin), position.Executed);
-        bool Serves(Member member) => member.Facts.Phase is Phase.Serving or Phase.Leaving && !apart.Contains(member.Name);
         if (answered.Any(a => !apart.Contains(a.Member.Name)))
             answered = [.. answered.Where(a => !apart.Contains(a.Member.Name))];
-        var serves = answered.Where(a => Serves(a.Member)).ToArray();
         // A member that answered before but does not answer now still counts. Otherwise a lost answer would make its posts unimportant.
         var silent = asked
             .Where(a => a.Position is null && Serves(a.Member))
             .Select(a => _goals.GetValueOrDefault((a.Member.Name, a.Member.Facts.Origin)))
             .OfType<GtidSet>();
         GtidSet[] goals = [.. serves.Select(GoalOf), .. silent];
-        var goal = Union(goals.Length > 0 ? goals : answered.Select(GoalOf));
-        var latest = Union(serves.Select(a => a.Position.Executed));
+        var goal = Union(goals.Length > 0 ? goals : answered.Select(GoalOf)).Union(gaps);
         if (own.Contains(goal) && _rounds.NeedsAnother(latest.Except(own).Count))
         {
             foreach (var (member, position) in serves)
@@ -103,21 +106,7 @@ public class CatchUp(IReplicationServer server, Peers peers)
         }
         var missing = goal.Except(own).Count;
         if (missing == 0)
-        {
-            return unreached is null
-                ? new(true, null, 0, written)
-                : new(
-                    false,
-                    new(
-                        DamageKind.LogsPurged,
-                        $"this server received the rows of {unreached.Count} transactions ({unreached}), "
-                            + "but no member has these transactions in its log any more"
-                    ),
-                    unreached.Count,
-                    written,
-                    Unreached: unreached
-                );
-        }
+            return new(true, null, 0, written);
         GtidSet Union(IEnumerable<GtidSet> sets) => sets.Aggregate(GtidSet.Empty(own.Engine), (all, held) => all.Union(held));
         GtidSet GoalOf((Member Member, PeerPosition Position) a) => _goals[(a.Member.Name, a.Position.Identity.Origin)];
         bool HoldsSome(PeerPosition member) => !goal.Except(own).Except(goal.Except(member.Executed)).IsEmpty;
@@ -133,10 +122,9 @@ public class CatchUp(IReplicationServer server, Peers peers)
                 ),
                 missing,
                 written,
-                sent,
-                unreached
+                sent
             )
-            : new(false, null, missing, written, sent, unreached);
+            : new(false, null, missing, written, sent);
     }
 
     private async Task<PeerPosition?> AskAsync(Member member, CancellationToken cancel)

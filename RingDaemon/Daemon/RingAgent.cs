@@ -264,7 +264,8 @@ public sealed partial class RingAgent(
                 state.Server.Write(remembered);
                 break;
             case AgentEffect.ResyncCompleted:
-                state.Resync.Write(null);
+                if (state.Resync.Current is not null)
+                    state.Resync.Write(null);
                 break;
             case AgentEffect.Resync(var damage, var donor):
                 _loop.RunInBackground(work.ResyncAsync(damage, donor, _stopping), ResyncEnded, failed: () =>
@@ -333,7 +334,7 @@ public sealed partial class RingAgent(
     {
         if (result.Fault is null)
         {
-            own.Data?.Restart(hadDonor: result.MustReach is not null);
+            own.Data?.Restart(result.HadDonor);
             own.Changed();
         }
         Step(new AgentInput.ResyncEnded(result));

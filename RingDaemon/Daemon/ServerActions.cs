@@ -29,7 +29,7 @@ public sealed class ServerActions(
     public async Task<CatchUpResult?> CompareAsync(AgentEffect.Compare compare, CancellationToken cancel)
     {
         var result = own.Identity is { } identity
-            ? await catchUp.LookAsync(compare.Others, compare.Source, identity.Origin, compare.MustReach, compare.Apart, cancel)
+            ? await catchUp.LookAsync(compare.Others, compare.Source, identity.Origin, compare.Gaps, compare.Apart, cancel)
             : null;
         await Task.Delay(AgentCore.CompareAgainAfter(result), time, cancel);
         return result;

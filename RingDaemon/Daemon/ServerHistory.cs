@@ -10,14 +10,15 @@ namespace Connect.RingDaemon.Daemon;
 /// <param name="Written">The number of the last of its own transactions that is known, saved twice a second. It can be slightly too
 /// low.</param>
 /// <param name="Retired">Earlier origins, the latest last. A server with one of them runs on an old backup.</param>
-/// <param name="Log">The end of its binary log at the last check; null if there was none since its data was copied or repaired.</param>
+/// <param name="Log">The end of its binary log at the last check; null if there was none since its data was copied.</param>
 public sealed record ServerHistory(ServerIdentity Identity, long Written, IReadOnlyList<string> Retired, LogEnd? Log = null)
 {
     /// <summary>More identities than a node has in its lifetime.</summary>
     private const int MaxRetired = 256;
 
-    /// <summary>Up to this position its log can lack rows, because they were copied instead of replicated. Other nodes are told that
-    /// this part of the log is purged, so that none catches up from it. Null if there is none.</summary>
+    /// <summary>Up to this position its log can lack rows, because they were copied instead of replicated. The node serves only at or after
+    /// this position. Other nodes are told that this part of the log is purged, so that none catches up from it. Null if there is
+    /// none.</summary>
     public string? Gaps { get; init; }
 
     public static ServerHistory First(ServerIdentity identity) => new(identity, 0, []);

@@ -109,6 +109,9 @@ public sealed class SourceSwitch(
             var readBack = ReadBack + (LooksPerStart * new[] { time.GetElapsedTime(asked), PositionTimeout }.Min());
             if (theirs is null)
                 return Refused(action, why, source, $"its database server does not answer this node: {silence}");
+            // After a reset of its log, it would send other transactions under known numbers, until its daemon notices.
+            if (RetentionFloor.Lacking(source.Facts, theirs.Executed) is { IsEmpty: false } lost)
+                return Refused(action, why, source, $"its database server lacks {lost}, although its daemon reports these transactions");
             var judgement = SourceCheck.Judge(me, own, theirs);
             if (!judgement.IsFit)
                 return Refused(action, why, source, judgement.Why) with { LogsPurged = judgement.Fitness == SourceFitness.NeedsPurgedLogs };

@@ -30,6 +30,8 @@ internal static class MariaDbGtids
     {
         connection.Execute("RESET MASTER");
         connection.Execute("SET GLOBAL gtid_binlog_state = @position", new { position });
+        // Another reset goes back to the first file. So it is noticed even if this log is still shorter than the next one (LogEnd).
+        connection.Execute("FLUSH LOCAL BINARY LOGS");
         MariaDbPosition.Set(connection, schema, position);
     }
 }

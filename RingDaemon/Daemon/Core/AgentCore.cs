@@ -133,7 +133,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
                 ReportDamage(damage);
                 break;
             case AgentInput.RowsCopied(var position):
-                SaveGaps(position);
+                AddGaps(position);
                 break;
             case AgentInput.ResyncEnded(var result):
                 OnResyncEnded(result);
@@ -278,15 +278,8 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         // A node that has all data but does not replicate would fall behind as soon as it serves.
         var follows = _controller.Plan.Source is null || _own.Status.Running;
         _condition = _condition with { CaughtUp = (result.Done && follows) || _catchUp.MayBeginFirst(_now, result, _view) };
-        if (_condition.CaughtUp && _catchUp.MustReach is { } mustReach)
-        {
-            // Rows that were copied before their transactions arrived were skipped, and not logged. Transactions that it lacks are no
-            // gaps: no node may have them any more, and then none could ever replicate from it.
-            SaveGaps(result.Unreached is { } unreached ? mustReach.Except(unreached) : mustReach);
-            if (result.Unreached is null)
-                _catchUp.MustReach = null;
+        if (_condition is { CaughtUp: true, Damage: null })
             _effects.Add(new AgentEffect.ResyncCompleted());
-        }
         ReportDamage(_detector.LostTransactions(_own.Identity, result.Written));
         ReportDamage(_detector.SkippedTransactions(_now, result, _own.IsIdle));
         ReportDamage(_detector.Confirmed(_now, result.Damage));
@@ -311,9 +304,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
             _condition = _condition with { ResyncFault = fault };
             return;
         }
-        if (_detector.HasUnsavedHistory)
-            SaveHistory(_detector.History!); // save it now: without it, the next daemon would take the server for a copy of another one
-        _catchUp.MustReach = result.MustReach;
+        SaveHistory(_detector.History!); // save it now: without it, the next daemon would take the server for a copy of another one
         // On MariaDB, a replica that continues in the new log counts the transactions that it missed as executed. No node sends them again.
         // The same holds for two transactions that servers with one identity gave the same number.
         if (_condition.Damage is { Kind: DamageKind.LogReset or DamageKind.SharedIdentity })
@@ -400,10 +391,12 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         _effects.Add(new AgentEffect.SaveHistory(history));
     }
 
-    private void SaveGaps(GtidSet position)
+    private GtidSet? Gaps() => _own.Identity is { } mine ? RetentionFloor.Read(mine.Engine, _detector.History?.Gaps) : null;
+
+    private void AddGaps(GtidSet position)
     {
         if (_own.Identity is { } mine)
-            SaveHistory((_detector.History ?? ServerHistory.First(mine)) with { Gaps = position.ToString() });
+            SaveHistory((_detector.History ?? ServerHistory.First(mine)) with { Gaps = (Gaps()?.Union(position) ?? position).ToString() });
     }
 
     private void Audit(string action, string evidence, string outcome) => _effects.Add(new AgentEffect.Audit(action, evidence, outcome));
@@ -421,9 +414,6 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
             Drained = _draining.IsDone,
             DrainObstacle = _draining.Obstacle,
         };
-        // It started alone. Now another node can copy the rows that are here but in no log.
-        if (_catchUp.MustReach is not null && _life.Phase == Phase.Serving && _view.ServingExcept(me).Any())
-            CompareAgain("it served alone before it had caught up");
         DecidePhase();
         if (
             _condition is { MysqlFault: null, Damage: null, Discovered: true }
@@ -432,9 +422,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         )
         {
             _catchUp.IsComparing = true;
-            _effects.Add(
-                new AgentEffect.Compare([.. _view.TrustworthyExcept(me)], _own.Source, _catchUp.MustReach, _controller.Plan.Apart)
-            );
+            _effects.Add(new AgentEffect.Compare([.. _view.TrustworthyExcept(me)], _own.Source, Gaps(), _controller.Plan.Apart));
         }
         DecideSharedIdentity();
         DecideResync();

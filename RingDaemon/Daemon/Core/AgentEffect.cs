@@ -18,9 +18,9 @@ public abstract record AgentEffect
     /// <summary>Compare the own server with these members. Ends with <see cref="AgentInput.Compared"/>.</summary>
     /// <param name="Others">The members to ask.</param>
     /// <param name="Source">The member from which this node replicates, or null.</param>
-    /// <param name="MustReach">A position that it must also reach because of a resync, or null.</param>
+    /// <param name="Gaps">As <see cref="ServerHistory.Gaps"/>.</param>
     /// <param name="Apart">As <see cref="RingPlan.Apart"/>.</param>
-    public sealed record Compare(Member[] Others, string? Source, GtidSet? MustReach, IReadOnlyCollection<string> Apart) : AgentEffect;
+    public sealed record Compare(Member[] Others, string? Source, GtidSet? Gaps, IReadOnlyCollection<string> Apart) : AgentEffect;
 
     /// <summary>Ask whether one of these members has all data of this node. Ends with <see cref="AgentInput.CopyChecked"/>.</summary>
     /// <param name="Log">Where the own log ended at the last check; null if that is unknown.</param>
@@ -32,7 +32,7 @@ public abstract record AgentEffect
     /// <summary>Make every member copy the rows that it lacks from the others.</summary>
     public sealed record RepairAll : AgentEffect;
 
-    /// <summary>The resync is complete. Delete its stored state.</summary>
+    /// <summary>The server has caught up, which completes a resync. Delete its stored state, if there is one.</summary>
     public sealed record ResyncCompleted : AgentEffect;
 
     /// <summary>Allow or forbid the board to write to the own server. Ends with <see cref="AgentInput.WritesChanged"/>.</summary>

@@ -1,4 +1,3 @@
-using Connect.Node.Database;
 using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Daemon.Core;
@@ -18,9 +17,6 @@ internal sealed class CatchUpState(string me)
     /// <summary>The last comparison was begun for the <see cref="SharedIdentityRule"/>, while the node served.</summary>
     public bool IsInService { get; set; }
 
-    /// <summary>The position that the server must reach because of a resync; null if there is none.</summary>
-    public GtidSet? MustReach { get; set; }
-
     /// <summary>
     /// If no node serves, returning nodes could wait for each other forever, because both have purged logs. So after a while the first one
     /// by name begins with the data that it has. The others then do a resync with it, which also gives it their rows.
@@ -28,12 +24,7 @@ internal sealed class CatchUpState(string me)
     public bool MayBeginFirst(TimeSpan now, CatchUpResult result, View view)
     {
         var others = view.TrustworthyExcept(me).ToArray();
-        if (
-            result.Done
-            || result.Damage is { RetiresIdentity: true }
-            || result.Missing != _waitedFor
-            || others.Any(m => m.Facts.Phase != Phase.Joining)
-        )
+        if (result.Done || result.Damage is not null || result.Missing != _waitedFor || others.Any(m => m.Facts.Phase != Phase.Joining))
         {
             (_waitedFor, _waitedSince) = (result.Missing, now);
             return false;

@@ -231,8 +231,9 @@ public sealed class DamageDetector(string me)
             _retryAt = now + RetryAfter;
             return;
         }
-        if (History is { } before)
-            (History, HasUnsavedHistory) = (before.Next(identity) with { Gaps = null }, true);
+        var next = History?.Next(identity) ?? ServerHistory.First(identity);
+        History = next with { Gaps = result.Gaps?.ToString() ?? next.Gaps, Log = result.Log };
+        HasUnsavedHistory = true;
         (_purgedSince, _missing, _refusedSince) = (null, 0, null);
         _purgedBy.Clear();
     }

@@ -272,6 +272,8 @@ public sealed partial class RingJoin(
                     return false;
                 position = copied;
             }
+            if (state.Server.Current is { } history)
+                state.Server.Write(history with { Gaps = position.ToString() });
             var left = string.Join("; ", result.NotCopied);
             audit.Add(
                 $"copy the data of {donor.Name}",

@@ -12,8 +12,15 @@ namespace Connect.RingDaemon.Daemon;
 /// <summary>The result of a resync.</summary>
 /// <param name="Fault">Why it failed. It is tried again later. Null if it succeeded.</param>
 /// <param name="Identity">The identity of the server after the resync; null if it failed.</param>
-/// <param name="MustReach">The position that the server must reach before it serves; null if there was no donor.</param>
-public sealed record ResyncResult(string? Fault, ServerIdentity? Identity, GtidSet? MustReach = null);
+/// <param name="Gaps">The <see cref="ServerHistory.Gaps"/> of the new binary log; null if the server has kept its log.</param>
+public sealed record ResyncResult(string? Fault, ServerIdentity? Identity, GtidSet? Gaps = null)
+{
+    /// <summary>The end of the new binary log. Without it, a reset before the next check would not be noticed.</summary>
+    public LogEnd? Log { get; init; }
+
+    /// <summary>Rows were exchanged with another member.</summary>
+    public bool HadDonor { get; init; }
+}
 
 /// <summary>
 /// A resync (docs/internals/resync.md): repairs a server whose GTIDs are wrong, or whose missing transactions are in no log any more. It
@@ -88,6 +95,7 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
             if (donor is null && (noted.HasUnlogged || noted.Damage.Kind == DamageKind.LogReset))
                 position = position.WithOneMoreOf((await own.IdentityAsync(cancel)).Origin);
             await own.AdoptAsync(position, cancel);
+            var log = await own.LogEndAsync(cancel);
             var after = await own.IdentityAsync(cancel);
             if (!(noted.NewServerId is null ? after.IsSameAs(before) : noted.IsRenewed(after)))
                 throw new ResyncException($"its identity changed in the meantime to server id {after.ServerId}, origin {after.Origin}");
@@ -113,7 +121,7 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
                 $"done in {time.GetElapsedTime(started).TotalSeconds:0.0} s: {saved} rows that only this server had were sent, "
                     + $"{brought} missing rows were copied, {identity}, at [{position}]"
             );
-            return new(null, after, mustReach);
+            return new(null, after, mustReach ?? position) { Log = log, HadDonor = donor is not null };
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or ResyncException or IOException or RowShapeException)
         {
