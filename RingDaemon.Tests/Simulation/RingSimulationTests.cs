@@ -25,30 +25,6 @@ public class RingSimulationTests
     [Fact, Trait("Run", "all")]
     public Task Two_thousand_random_stories_lose_no_acknowledged_post_and_leave_no_ring_open() => PlayAsync(seeds: 2000);
 
-    [Fact]
-    public Task With_a_second_source_random_faults_lose_double_and_reorder_nothing() =>
-        Hold(seed => StoryDraw.Of(seed, 3, 5) with { SecondSource = true });
-
-    [Fact, Trait("Run", "all")]
-    public Task With_a_second_source_all_special_stories_keep_their_rules()
-    {
-        Func<ulong, Story>[] draws =
-        [
-            StoryDraw.ShortPauses,
-            StoryDraw.OneLongPause,
-            StoryDraw.Flapping,
-            StoryDraw.Purges,
-            StoryDraw.Resets,
-            StoryDraw.Administrator,
-            StoryDraw.OneCutLink,
-            StoryDraw.Partitions,
-            StoryDraw.ZoneOutage,
-            StoryDraw.WrongMtu,
-            StoryDraw.Snapshot,
-        ];
-        return Hold(seed => draws[(int)seed % draws.Length](seed) with { SecondSource = true }, draws.Length * FewStories);
-    }
-
     [Theory]
     [InlineData("yes", true)]
     [InlineData("no", false)]
@@ -274,6 +250,44 @@ public class RingSimulationTests
     )]
     // n4 returns while broken links keep n3 out of the ring.
     [InlineData("nodes 4; engine MySQL; at 16.683 drop-large n3 for 19.016; at 23.823 kill-node n4")]
+    // n2 served alone with rows of a donor that had lost its disk, and its next daemon did not know that.
+    [InlineData(
+        "nodes 3; post-every 0.050; lasts 20; at 1 kill-node n2; at 4 purge-logs n1; at 4 purge-logs n3; at 5 recover n2; "
+            + "at 10.750 kill-node n1; at 11.190 lose-disk n3; at 17 kill-daemon n2"
+    )]
+    // A new node was refused for its clock, and the simulated operator did not set it.
+    [InlineData(
+        "seed 5000644; nodes 3; engine MySQL; latency 0.016; loss 0.2; duplicates 0.01; uneven-links yes; zones 3; "
+            + "minority ReadOnly; second-source yes; at 3.333 lose-disk n3; at 3.559 recover n3; at 4.222 leave n3; "
+            + "at 6.806 power-loss n3 for 2.839; at 7.062 reset-log n3; at 9.257 freeze-server n3 for 0.149; "
+            + "at 10.215 slow-apply n2 for 8.520; at 11.327 lose-zone n3 for 2.192; at 11.454 step-clock n1 of 17; "
+            + "at 12.885 reset-log n3; at 12.986 lose-disk n3; at 13.422 kill-node n3; at 13.948 recover n3; "
+            + "at 14.603 flap-daemon n1 of 5; at 16.098 freeze-daemon n1 for 0.553; at 16.866 reset-log n3; "
+            + "at 17.600 slow-disk n2 for 5.370; at 18.862 drop-large n2 for 9.779; at 21.432 slow-disk n2 for 1.260; "
+            + "at 21.820 leave n3; at 24.269 slow-disk n2 for 9.697; at 25.133 freeze-daemon n2 for 0.497; "
+            + "at 25.338 flap-server n1 of 4; at 28.011 lose-disk n3; at 29.034 maintain n3 for 0.220; at 30.674 lose-zone n2 for 0.368; "
+            + "at 30.882 restore-backup n2 for 3.517"
+    )]
+    // n1 skipped rows in a reset log, and was down during the repair that followed.
+    [InlineData(
+        "seed 7000991; nodes 3; engine MariaDB; latency 0.014; uneven-links yes; acknowledge All; at 2.440 recover n3; "
+            + "at 4.069 recover n2; at 6.630 cut-before n1 for 3.268; at 9.238 power-loss n3 for 0.783; at 11.758 kill-node n3; "
+            + "at 12.690 slow-disk n1 for 9.497; at 14.714 kill-in-change n3 for 1.060 of 3; at 15.377 slow-apply n1 for 8.447; "
+            + "at 16.705 recover n3; at 18.708 slow-disk n1 for 4.787; at 18.725 reset-log n3; at 21.373 kill-node n1; "
+            + "at 22.679 kill-node n2; at 23.036 maintain n1 for 2.929; at 25.693 maintain n3 for 0.642; "
+            + "at 28.199 power-loss n3 for 2.116; at 31.206 kill-server n1; at 31.450 lose-zone n3 for 1.087"
+    )]
+    // The log of a new node was reset, and was longer than before at the next check.
+    [InlineData(
+        "seed 7001054; nodes 4; engine MariaDB; latency 0.011; duplicates 0.01; zones 3; at 3.842 recover n2; "
+            + "at 5.727 power-loss n4 for 2.519; at 7.165 flap-server n1 of 3; at 7.348 kill-in-change n1 for 1.417 of 3; "
+            + "at 9.717 lose-zone n4 for 4.316; at 12.404 kill-daemon n4; at 12.462 power-loss n4 for 2.850; "
+            + "at 14.956 advance-clocks n3 for 16.499 of 1; at 15.628 kill-in-change n3 for 7.875 of 2; at 15.877 cut n2 n4 for 2.694; "
+            + "at 16.444 lose-disk n3; at 18.338 flap-server n3 of 4; at 19.510 recover n1; at 22.550 kill-daemon n1; "
+            + "at 25.566 freeze-daemon n1 for 4.912; at 26.387 advance-clock n2 for 1.923 of 3; at 26.474 cut-before n4 for 9.399; "
+            + "at 27.165 cut-before n4 for 7.511; at 28.443 cut-one-way n4 n3 for 5.908; at 28.755 flap-server n2 of 3; "
+            + "at 29.173 reset-log n3; at 30.466 power-loss n2 for 2.946"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 

@@ -156,10 +156,13 @@ internal sealed class SimulatedDaemon : IAudit
     public void Says(Phase phase)
     {
         // A node that leaves has the same data as before.
-        if (phase == Phase.Leaving || _serving == (phase == Phase.Serving))
-            return;
-        _serving = !_serving;
-        _ring.Checks.Serves(this, _serving);
+        if (phase != Phase.Leaving && _serving != (phase == Phase.Serving))
+        {
+            _serving = !_serving;
+            _ring.Checks.Serves(this, _serving);
+        }
+        if (phase == Phase.Joining)
+            _ring.Checks.CatchesUp(this);
     }
 
     // ---- requests of operators, boards and other daemons ----

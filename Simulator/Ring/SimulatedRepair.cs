@@ -1,3 +1,4 @@
+using Connect.Node.Database;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Membership;
@@ -31,14 +32,14 @@ internal sealed class SimulatedRepair(SimulatedDaemon daemon, DaemonProcess proc
         }
     }
 
-    /// <summary>The continuous comparison, only for rows that somebody has deleted or that a repair has copied. For others it would
-    /// hide faults of replication.</summary>
+    /// <summary>The continuous comparison, only for rows that somebody has deleted, that a repair has copied, or that a reset made a
+    /// replica skip. For others it would hide faults of replication.</summary>
     public async Task CompareAsync()
     {
         while (true)
         {
             await process.Calls.PassAsync(CompareEvery);
-            if (ring.Deleted.Count + ring.CopiedByRepair.Count == 0 || daemon.Report.Phase != Phase.Serving)
+            if (ring.Deleted.Count + ring.CopiedByRepair.Count + ring.Skipped.Count == 0 || daemon.Report.Phase != Phase.Serving)
                 continue;
             foreach (var other in process.Membership.Current.ServingExcept(daemon.Name).Select(m => ring[m.Name]))
             {
@@ -47,7 +48,7 @@ internal sealed class SimulatedRepair(SimulatedDaemon daemon, DaemonProcess proc
             }
         }
 
-        bool IsCompared(int row) => ring.Deleted.Contains(row) || ring.CopiedByRepair.Contains(row);
+        bool IsCompared(int row) => ring.Deleted.Contains(row) || ring.CopiedByRepair.Contains(row) || ring.Skipped.Contains(row);
     }
 
     /// <summary>Copies the rows that this node lacks, as far as the donor sends them.</summary>
@@ -71,10 +72,12 @@ internal sealed class SimulatedRepair(SimulatedDaemon daemon, DaemonProcess proc
         {
             var rows = await CopyFromAsync(donor, wanted);
             ring.CopiedByRepair.UnionWith(rows);
-            if (rows.Length > 0)
-                ring.Note($"{daemon.Name}: copied {rows.Length} rows from {donor.Name}");
+            if (rows.Length == 0)
+                return;
+            ring.Note($"{daemon.Name}: copied {rows.Length} rows from {donor.Name}");
+            await process.Agent.RowsCopiedAsync(CancellationToken.None);
         }
-        catch (ResyncException)
+        catch (Exception e) when (e is ResyncException or DatabaseUnavailableException)
         {
             // The next comparison finds the missing rows.
         }

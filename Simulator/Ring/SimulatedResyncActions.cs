@@ -51,8 +51,7 @@ internal sealed class SimulatedResyncActions(SimulatedDaemon daemon, DaemonProce
             : copied.Length;
     }
 
-    /// <remarks>Unlike the real repair, this copies no rows to this node and leaves out resyncing nodes. It also does not record
-    /// that a binary log lacks the copied rows.</remarks>
+    /// <remarks>Unlike the real repair, this copies no rows to this node and leaves out resyncing nodes.</remarks>
     public async Task RepairAllAsync(CancellationToken cancel)
     {
         if (ring.Plant.ResyncsWithoutSaving)

@@ -76,6 +76,8 @@ internal sealed class SimulatedRing
     /// <summary>The rows that a repair has copied. These copies are in no binary log, so other nodes can still lack them.</summary>
     public HashSet<int> CopiedByRepair { get; } = [];
 
+    public SkippedRows Skipped { get; } = new();
+
     /// <summary>Half of the deleted rows grant a right, like a token. All other rows are posts.</summary>
     public bool GrantsRight(int row) => Deleted.Contains(row) && row % 2 == 0;
 
@@ -242,7 +244,11 @@ internal sealed class SimulatedRing
         gossip.ClockIsOff = Story.Skew * ((2 * _places.Unit()) - 1);
         var server = new SimulatedServer(gossip.Name, disk, _world, Plant.Server);
         server.Committing = transaction => Checks.Committing(server, transaction);
-        server.Committed = (transaction, isNew) => Checks.Committed(server, transaction, isNew);
+        server.Committed = (transaction, isNew) =>
+        {
+            Skipped.Committed(server, transaction);
+            Checks.Committed(server, transaction, isNew);
+        };
         server.Pointed = source => Checks.Pointed(server, source);
         server.DiskReplaced = before => Checks.DiskReplaced(server, before);
         var daemon = new SimulatedDaemon(gossip, server, _world, this);

@@ -61,6 +61,9 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
     /// <summary>Where it is pointed; kept over a restart.</summary>
     public SimulatedServer? Source { get; private set; }
 
+    /// <summary>Its present source has sent it something from a log that was reset.</summary>
+    public bool HasReadResetLog { get; private set; }
+
     public bool Running => _receiving && _connected && _applying;
 
     public ReplicaStatus Status =>
@@ -121,6 +124,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
     {
         _relay.Clear();
         _lastReceived = null;
+        HasReadResetLog = false;
         (Source, _error, _failed) = (source, null, false);
         if (!IsSecond)
             own.Pointed?.Invoke(source);
@@ -143,6 +147,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
         StopApplier();
         _relay.Clear();
         _lastReceived = null;
+        HasReadResetLog = false;
         (Source, _error, _failed) = (null, null, false);
     }
 
@@ -294,6 +299,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
             _stuck = next.IsLarge && world.DropsLarge(source.Name, own.Name);
             if (_stuck)
                 return;
+            HasReadResetLog |= source.Disk.IsReset;
             var (link, flight, at) = (_link, _flight, _cursor);
             var arrival = world.Now + world.Latency(source.Name, own.Name);
             _lastArrival = arrival > _lastArrival ? arrival : _lastArrival; // TCP keeps the order

@@ -51,8 +51,15 @@ internal sealed class ServerDisk
     /// <summary>Executed transactions that it can no longer send.</summary>
     public GtidSet Purged => SetOf(_purged);
 
-    /// <summary>The end of the binary log, counted in transactions instead of bytes, including purged ones.</summary>
-    public LogEnd LogEnd => new(1, _log.Count, NextNumber - 1, Executed: Identity.Engine == Engine.MySQL ? Executed.Count : 0);
+    /// <summary>Somebody has reset its log, and no resync has replaced that log yet.</summary>
+    public bool IsReset { get; private init; }
+
+    /// <summary>The end of the binary log, counted in transactions instead of bytes, including purged ones. On MariaDB, only a log that
+    /// was reset by hand is in its first file.</summary>
+    public LogEnd LogEnd =>
+        Identity.Engine == Engine.MySQL
+            ? new(1, _log.Count, NextNumber - 1, Executed: Executed.Count)
+            : new(IsReset ? 1 : 2, _log.Count, NextNumber - 1);
 
     /// <summary>The number of its next own transaction.</summary>
     public long NextNumber => (_written ?? LastOf(Identity.Origin)) + 1;
@@ -109,7 +116,12 @@ internal sealed class ServerDisk
     /// </summary>
     public ServerDisk WithLogReset()
     {
-        var disk = new ServerDisk(Identity) { _written = 0, IsFresh = IsFresh };
+        var disk = new ServerDisk(Identity)
+        {
+            _written = 0,
+            IsReset = true,
+            IsFresh = IsFresh,
+        };
         if (Identity.Engine == Engine.MariaDB)
             disk.Fill(this);
         else
@@ -127,6 +139,7 @@ internal sealed class ServerDisk
             _written = identity.Origin == Identity.Origin ? _written : null,
             LogBegins = LogBegins,
             IsFresh = IsFresh,
+            IsReset = IsReset,
         };
         copy._log.AddRange(_log);
         copy.Fill(this);

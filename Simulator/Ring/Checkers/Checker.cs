@@ -39,6 +39,9 @@ internal abstract class Checker(string rule)
     /// <summary>A node has started or stopped serving.</summary>
     public virtual void Serves(SimulatedDaemon daemon, bool serving) { }
 
+    /// <summary>A daemon that is catching up has made a decision.</summary>
+    public virtual void CatchesUp(SimulatedDaemon daemon) { }
+
     /// <summary>The server of a running daemon was started.</summary>
     public virtual void ServerStarted(SimulatedDaemon daemon) { }
 

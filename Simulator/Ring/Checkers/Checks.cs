@@ -63,6 +63,8 @@ internal sealed class Checks
 
     public void Serves(SimulatedDaemon daemon, bool serving) => Tell(c => c.Serves(daemon, serving));
 
+    public void CatchesUp(SimulatedDaemon daemon) => Tell(c => c.CatchesUp(daemon));
+
     public void ServerStarted(SimulatedDaemon daemon) => Tell(c => c.ServerStarted(daemon));
 
     public void Restarting(SimulatedDaemon node, NodeProgram program) => Tell(c => c.Restarting(node, program));

@@ -6,7 +6,8 @@ namespace Connect.Simulator.Ring;
 
 /// <summary>
 /// A node that begins to serve must have everything that each serving node had when it began to catch up. Only nodes count that it knew to
-/// be serving and could reach all the time.
+/// be serving and could reach all the time. A node that broken links keep out of its ring does not count, because no other node of that
+/// ring gets its posts either.
 /// </summary>
 internal sealed class NodesCatchUpBeforeServing(SimulatedRing ring) : Checker("served-too-early")
 {
@@ -31,6 +32,12 @@ internal sealed class NodesCatchUpBeforeServing(SimulatedRing ring) : Checker("s
             _goals[daemon.Name] = Goal(daemon);
     }
 
+    public override void CatchesUp(SimulatedDaemon daemon)
+    {
+        foreach (var apart in daemon.Report.Plan.Apart)
+            _goals.GetValueOrDefault(daemon.Name)?.Remove(ring[apart]);
+    }
+
     public override void Serves(SimulatedDaemon daemon, bool serving)
     {
         if (!serving)
@@ -47,7 +54,10 @@ internal sealed class NodesCatchUpBeforeServing(SimulatedRing ring) : Checker("s
             return;
         foreach (var (other, rows) in goal)
         {
-            int[] lacking = [.. rows.Except(daemon.Server.Disk.Rows).Where(row => !ring.Deleted.Contains(row))];
+            int[] lacking =
+            [
+                .. rows.Except(daemon.Server.Disk.Rows).Where(row => !ring.Deleted.Contains(row) && !ring.Skipped.Contains(row)),
+            ];
             if (!_reset.Contains(other.Server.Identity.Origin) && Sees(daemon, other) && lacking.Length > 0)
                 Violated(
                     $"{daemon.Name} serves, and lacks the posts {string.Join(", ", lacking.Take(5))}, "

@@ -14,13 +14,13 @@ internal sealed class PlantedCatchUp(IReplicationServer server, Peers peers, Pla
         IReadOnlyCollection<Member> others,
         string? source,
         string origin,
-        GtidSet? mustReach,
+        GtidSet? gaps,
         IReadOnlyCollection<string> apart,
         CancellationToken cancel
     )
     {
         if (!plant.ServesAtOnce)
-            return await base.LookAsync([.. others.Select(plant.Trusts)], source, origin, mustReach, apart, cancel);
+            return await base.LookAsync([.. others.Select(plant.Trusts)], source, origin, gaps, apart, cancel);
         await Task.Delay(QuestionTakes, time, cancel);
         return new(true, null, 0, 0);
     }
