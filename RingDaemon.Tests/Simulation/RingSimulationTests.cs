@@ -288,6 +288,16 @@ public class RingSimulationTests
             + "at 27.165 cut-before n4 for 7.511; at 28.443 cut-one-way n4 n3 for 5.908; at 28.755 flap-server n2 of 3; "
             + "at 29.173 reset-log n3; at 30.466 power-loss n2 for 2.946"
     )]
+    // The log of n2 was reset between the check of its next source and the change.
+    [InlineData(
+        "seed 7100415; nodes 2; engine MySQL; latency 0.019; loss 0.2; uneven-links yes; zones 2; acknowledge One; "
+            + "second-source yes; at 4.050 isolate n2 for 4.767; at 5.584 kill-node n1; at 6.287 cut-before n1 for 1.579; "
+            + "at 8.387 join n1; at 9.431 slow-disk n2 for 8.793; at 9.584 join n2; at 9.938 reset-log n2; at 10.274 reset-log n2; "
+            + "at 11.144 delete-rows n1 of 4; at 13.528 leave n1; at 14.866 leave n2; at 16.953 delete-rows n2 of 2; "
+            + "at 18.946 recover n2; at 20.298 lose-disk n1; at 20.940 reset-log n1; at 21.395 join n1; "
+            + "at 22.414 cut-before n2 for 2.749; at 24.809 cut-before n2 for 1.387; at 27.311 freeze-node n1 for 1.173; "
+            + "at 30.283 recover n1; at 30.979 kill-in-change n1 for 8.056 of 3"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 
