@@ -105,28 +105,19 @@ public sealed class ResyncTests
         Assert.True(node.IsRepaired, node.ToString());
     }
 
-    /// <summary>The donor was lost after rows were copied. They are not in this server's log, so new nodes must not rely on it.</summary>
+    /// <summary>Its position may not show all of its rows, so other nodes must not rely on it.</summary>
     [Theory]
-    [InlineData(ResyncStep.Copy, "1-1-3,3-3-3")]
-    [InlineData(ResyncStep.CatchUp, "1-1-3,3-3-3")]
-    [InlineData(ResyncStep.Save, "1-1-3,3-3-2")]
-    public void Without_its_donor_a_server_with_copied_rows_adds_a_transaction_that_does_not_exist(ResyncStep at, string position)
+    [InlineData(ResyncStep.Save)]
+    [InlineData(ResyncStep.Copy)]
+    [InlineData(ResyncStep.CatchUp)]
+    public void Without_a_donor_a_server_adds_a_transaction_that_does_not_exist(ResyncStep at)
     {
         var node = new DamagedNode(LogsPurged);
         node.File.Write(new(LogsPurged, node.Server.Identity, at));
         Assert.True(node.Resync(killAt: int.MaxValue, alone: true));
-        Assert.Equal(GtidSet.Parse(Engine.MariaDB, position), node.Server.Position);
+        Assert.Equal(GtidSet.Parse(Engine.MariaDB, "1-1-3,3-3-3"), node.Server.Position);
         Assert.Null(node.File.Current);
         Assert.Equal(node.Server.Position, node.MustReach);
-    }
-
-    [Fact]
-    public void The_next_attempt_knows_that_rows_were_copied()
-    {
-        var node = new DamagedNode(LogsPurged);
-        node.File.Write(new(LogsPurged, node.Server.Identity, ResyncStep.Copy));
-        Assert.False(node.Resync(killAt: 3, alone: true));
-        Assert.True(node.File.Current is { HasUnlogged: true }, $"{node.File.Current}");
     }
 
     [Fact]
@@ -188,6 +179,9 @@ public sealed class ResyncTests
                 System.IO.File.ReadAllText(Path.Combine(folder, ResyncFile.File)),
                 StringComparison.Ordinal
             );
+            Assert.Equal(state, new ResyncFile(folder).Current);
+            var path = Path.Combine(folder, ResyncFile.File);
+            System.IO.File.WriteAllText(path, System.IO.File.ReadAllText(path).Insert(1, "\"hasUnlogged\":true,")); // as earlier releases
             Assert.Equal(state, new ResyncFile(folder).Current);
         }
         finally

@@ -35,9 +35,9 @@ public sealed record ResyncResult(string? Fault, ServerIdentity? Identity, GtidS
 /// <item>Catch up to the donor's position at the end of step 3. Rows that the donor wrote during the copy may be here and only in the
 /// donor's log. If the donor loses its disk now, the resync starts again and saves them.</item>
 /// </list>
-/// Without a donor, the server gets a new identity if necessary and keeps its position. After a reset of its log, or if an earlier attempt
-/// copied rows, it has rows that this position does not show. Then it adds one transaction to its position that does not exist. A node that
-/// returns later lacks this transaction, finds it in no log, and copies rows instead.
+/// Without a donor, the server gets a new identity if necessary and keeps its position. It can have rows that this position does not show,
+/// after a reset of its log or from an earlier attempt. So it adds one transaction to its position that does not exist. A node that returns
+/// later lacks this transaction, finds it in no log, and copies rows instead.
 /// <para>
 /// Every step can be repeated, so an interrupted resync starts from the beginning. The node accepts no posts until the last step is
 /// complete. <see cref="AgentCore"/> decides when that is.
@@ -69,7 +69,6 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
                 { At: ResyncStep.CatchUp } stood => stood with { Damage = damage },
                 var cutOff => cutOff,
             };
-            noted = noted with { HasUnlogged = noted.HasUnlogged || noted.At >= ResyncStep.Copy };
             void At(ResyncStep step) => note.Write(noted with { At = step });
             At(ResyncStep.Save);
             await own.OpenAsync(false, cancel);
@@ -92,7 +91,7 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
                     await actions.RenewIdentityAsync(before, noted.NewServerId.Value, cancel);
             }
             At(ResyncStep.SetPosition);
-            if (donor is null && (noted.HasUnlogged || noted.Damage.Kind == DamageKind.LogReset))
+            if (donor is null)
                 position = position.WithOneMoreOf((await own.IdentityAsync(cancel)).Origin);
             await own.AdoptAsync(position, cancel);
             var log = await own.LogEndAsync(cancel);

@@ -11,14 +11,7 @@ namespace Connect.RingDaemon.Daemon;
 /// its new identity and does not get another one.</param>
 /// <param name="NewServerId">The new server id; null if no new identity is needed so far. No other server can have this id, so a server
 /// that has it is renewed.</param>
-/// <param name="HasUnlogged">An earlier attempt copied rows that may be in no binary log.</param>
-public sealed record ResyncState(
-    Damage Damage,
-    ServerIdentity Found,
-    ResyncStep At = ResyncStep.Save,
-    uint? NewServerId = null,
-    bool HasUnlogged = false
-)
+public sealed record ResyncState(Damage Damage, ServerIdentity Found, ResyncStep At = ResyncStep.Save, uint? NewServerId = null)
 {
     /// <summary>Whether the server has its complete new identity. An interrupted renewal may have changed only a part of it, and any other
     /// identity may belong to another server.</summary>
