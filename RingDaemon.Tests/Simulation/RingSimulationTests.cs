@@ -298,6 +298,27 @@ public class RingSimulationTests
             + "at 22.414 cut-before n2 for 2.749; at 24.809 cut-before n2 for 1.387; at 27.311 freeze-node n1 for 1.173; "
             + "at 30.283 recover n1; at 30.979 kill-in-change n1 for 8.056 of 3"
     )]
+    // A reset was first noticed as lost transactions, and no donor was there.
+    [InlineData(
+        "seed 7201860; nodes 4; engine MySQL; latency 0.004; loss 0.2; zones 3; skew 3600.000; acknowledge All; minority ReadOnly; "
+            + "at 5.023 kill-in-change n4 for 7.640 of 3; at 6.275 recover n3; at 6.518 slow-apply n1 for 8.481; "
+            + "at 9.141 freeze-daemon n3 for 4.009; at 9.866 rejoin n3; at 10.989 lose-machine n2; at 12.162 reset-log n4; "
+            + "at 12.302 delete-rows n2 of 2; at 13.055 recover n1; at 13.460 drop-large n3 for 12.590; at 15.945 rejoin n4; "
+            + "at 17.050 reset-log n3; at 18.761 recover n1; at 19.038 lose-machine n4; at 20.261 reset-log n4; "
+            + "at 20.736 share-identity n1 n4; at 23.029 freeze-daemon n1 for 0.882; at 23.731 advance-clock n4 for 5.911 of 29; "
+            + "at 26.446 lose-zone n1 for 6.437; at 27.822 drop-large-one-way n4 n3 for 7.132; "
+            + "at 29.618 drop-large-one-way n3 n2 for 19.682"
+    )]
+    // A repair copied posts to n4 whose transactions only a dead node had.
+    [InlineData(
+        "seed 7300664; nodes 5; engine MySQL; latency 0.020; loss 0; acknowledge All; second-source yes; "
+            + "at 4.113 drop-large-one-way n1 n2 for 0.499; at 4.197 reset-log n5; at 6.745 cut-one-way n3 n4 for 9.817; "
+            + "at 7.103 isolate n2 for 6.841; at 9.814 slow-apply n1 for 3.001; at 11.525 freeze-daemon n2 for 0.149; "
+            + "at 13.407 kill-server n1; at 13.977 delete-rows n5 of 4; at 15.645 reset-log n2; at 16.539 drop-large n5 for 14.161; "
+            + "at 18.283 freeze-node n1 for 3.364; at 19.356 drop-large n4 for 2.773; at 22.059 kill-server n3; "
+            + "at 22.746 delete-rows n5 of 4; at 25.362 rejoin n2; at 26.330 freeze-node n2 for 4.192; at 27.597 maintain n2 for 1.511; "
+            + "at 27.751 kill-server n5; at 28.245 reset-log n2; at 29.340 cut-before n2 for 6.871; at 31.096 kill-daemon n1"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 

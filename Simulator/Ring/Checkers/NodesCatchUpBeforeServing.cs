@@ -54,10 +54,7 @@ internal sealed class NodesCatchUpBeforeServing(SimulatedRing ring) : Checker("s
             return;
         foreach (var (other, rows) in goal)
         {
-            int[] lacking =
-            [
-                .. rows.Except(daemon.Server.Disk.Rows).Where(row => !ring.Deleted.Contains(row) && !ring.Skipped.Contains(row)),
-            ];
+            int[] lacking = [.. rows.Except(daemon.Server.Disk.Rows).Where(row => IsDemanded(row, other))];
             if (!_reset.Contains(other.Server.Identity.Origin) && Sees(daemon, other) && lacking.Length > 0)
                 Violated(
                     $"{daemon.Name} serves, and lacks the posts {string.Join(", ", lacking.Take(5))}, "
@@ -66,6 +63,13 @@ internal sealed class NodesCatchUpBeforeServing(SimulatedRing ring) : Checker("s
                 );
         }
     }
+
+    /// <summary>Replication cannot bring a row that was skipped in a reset log, or that the other node has only from a repair. The nodes
+    /// that serve get it only from their next comparison too.</summary>
+    private bool IsDemanded(int row, SimulatedDaemon other) =>
+        !ring.Deleted.Contains(row)
+        && !ring.Skipped.Contains(row)
+        && (!ring.CopiedByRepair.Contains(row) || other.Server.Disk.Log.Any(t => t.Row == row));
 
     private Dictionary<SimulatedDaemon, RowSet> Goal(SimulatedDaemon daemon) =>
         ring
