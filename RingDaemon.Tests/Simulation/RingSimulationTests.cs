@@ -319,6 +319,16 @@ public class RingSimulationTests
             + "at 22.746 delete-rows n5 of 4; at 25.362 rejoin n2; at 26.330 freeze-node n2 for 4.192; at 27.597 maintain n2 for 1.511; "
             + "at 27.751 kill-server n5; at 28.245 reset-log n2; at 29.340 cut-before n2 for 6.871; at 31.096 kill-daemon n1"
     )]
+    // A new node copied the data of n2 just after a reset, with posts that only n2 had.
+    [InlineData(
+        "seed 360969261; nodes 5; engine MySQL; latency 0.019; duplicates 0.01; uneven-links yes; zones 3; acknowledge One; "
+            + "minority ReadOnly; second-source yes; at 4.074 join n2; at 4.532 isolate n2 for 9.194; at 6.730 cut n4 n1 for 8.836; "
+            + "at 7.839 maintain n3 for 3.501; at 10.256 advance-clocks n3 for 5.388 of 4; at 11.384 reset-log n2; at 11.713 join n2; "
+            + "at 13.243 kill-daemon n2; at 15.203 lose-zone n5 for 1.961; at 16.933 advance-clock n1 for 12.697 of 5; "
+            + "at 17.366 slow-apply n5 for 9.576; at 19.294 flap-daemon n2 of 2; at 21.170 kill-node n5; at 22.475 recover n2; "
+            + "at 23.146 reset-log n1; at 24.835 maintain n5 for 2.439; at 27.650 isolate n2 for 9.640; at 30.462 rejoin n3; "
+            + "at 31.993 reset-log n3"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 

@@ -24,7 +24,11 @@ internal sealed class SimulatedData(SimulatedDaemon daemon, NetworkCalls calls, 
     {
         ring.Checks.Copying(daemon);
         var there = ring[donor.Name].Server;
-        var copy = await calls.AskAsync(there, Deadline, s => s.Disk.IsFresh ? null : s.Disk.SeededAs(daemon.Server.Identity));
+        var copy = await calls.AskAsync(there, Deadline, s =>
+        {
+            ring.Skipped.Copied(s.Disk, ring.Disks);
+            return s.Disk.IsFresh ? null : s.Disk.SeededAs(daemon.Server.Identity);
+        });
         await calls.PassAsync(CopyTakes);
         if (copy is null || ring.World.DropsLarge(donor.Name, daemon.Name) || daemon.Server is not { Power: Power.On, Disk.IsFresh: true })
             throw new DatabaseUnavailableException($"the data of {donor.Name} could not be copied");

@@ -222,6 +222,7 @@ internal sealed class SimulatedRing
     /// <summary>Adds a node with a copy of the donor's data and a new identity.</summary>
     public SimulatedDaemon Enter(SimulatedDaemon donor)
     {
+        Skipped.Copied(donor.Server.Disk, Disks);
         var daemon = Add(
             _world.Add($"n{_daemons.Count + 1}"),
             donor.Server.Disk.SeededAs(SimulatedServer.IdentityOf(NextServerId(), Story.Engine))

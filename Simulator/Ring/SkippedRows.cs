@@ -3,8 +3,8 @@ using Connect.Simulator.Servers;
 namespace Connect.Simulator.Ring;
 
 /// <summary>
-/// The rows that a replica has skipped because it read a log just after somebody had reset it. Its GTIDs say that it has them, so only
-/// a comparison of rows finds them (docs/operate/changes-by-hand.md).
+/// The rows that nodes disagree about because one of them read a log, or copied a server, just after somebody had reset it. GTIDs do not
+/// show who has them, so only a comparison of rows finds them (docs/internals/resync.md).
 /// </summary>
 internal sealed class SkippedRows
 {
@@ -14,6 +14,16 @@ internal sealed class SkippedRows
     public int Count => _rows.Count;
 
     public bool Contains(int row) => _rows.Contains(row);
+
+    /// <summary>Must be called when a new node copies all data of a donor.</summary>
+    /// <param name="disks">The disks of the ring.</param>
+    public void Copied(ServerDisk donor, IEnumerable<ServerDisk> disks)
+    {
+        if (!donor.IsReset)
+            return;
+        foreach (var row in disks.Where(disk => !disk.IsFresh).SelectMany(disk => donor.Rows.Except(disk.Rows)))
+            _rows.Add(row);
+    }
 
     /// <summary>Must be called after each commit on any server.</summary>
     public void Committed(SimulatedServer server, Transaction transaction)
