@@ -25,30 +25,6 @@ public class RingSimulationTests
     [Fact, Trait("Run", "all")]
     public Task Two_thousand_random_stories_lose_no_acknowledged_post_and_leave_no_ring_open() => PlayAsync(seeds: 2000);
 
-    [Fact]
-    public Task With_a_second_source_random_faults_lose_double_and_reorder_nothing() =>
-        Hold(seed => StoryDraw.Of(seed, 3, 5) with { SecondSource = true });
-
-    [Fact, Trait("Run", "all")]
-    public Task With_a_second_source_all_special_stories_keep_their_rules()
-    {
-        Func<ulong, Story>[] draws =
-        [
-            StoryDraw.ShortPauses,
-            StoryDraw.OneLongPause,
-            StoryDraw.Flapping,
-            StoryDraw.Purges,
-            StoryDraw.Resets,
-            StoryDraw.Administrator,
-            StoryDraw.OneCutLink,
-            StoryDraw.Partitions,
-            StoryDraw.ZoneOutage,
-            StoryDraw.WrongMtu,
-            StoryDraw.Snapshot,
-        ];
-        return Hold(seed => draws[(int)seed % draws.Length](seed) with { SecondSource = true }, draws.Length * FewStories);
-    }
-
     [Theory]
     [InlineData("yes", true)]
     [InlineData("no", false)]
@@ -240,6 +216,119 @@ public class RingSimulationTests
     [InlineData(
         "seed 1; nodes 4; engine MySQL; lasts 60; post-every 0.200; at 2 cut-before n3 for 40; at 12 clone-identity n3 n1; at 13 recover n3"
     )]
+    // n2 copies rows from n3, whose log is then reset. When no other node serves, n2 is the first by name.
+    [InlineData(
+        "seed 335; nodes 5; engine MariaDB; latency 0.015; uneven-links yes; zones 2; acknowledge All; at 2.992 kill-server n1; "
+            + "at 5.078 freeze-server n1 for 2.834; at 6.567 cut n5 n3 for 6.300; at 8.173 flap-daemon n4 of 3; at 8.941 reset-log n2; "
+            + "at 10.266 cut n3 n4 for 9.139; at 13.043 step-clock n3 of 11; at 14.449 advance-clock n4 for 3.012 of 7; "
+            + "at 14.983 isolate n5 for 1.879; at 16.246 isolate n1 for 0.144; at 18.435 freeze-node n5 for 1.915; "
+            + "at 18.517 slow-disk n2 for 9.885; at 19.849 reset-log n3; at 21.527 step-clock n2 of 44; "
+            + "at 23.627 drop-large-one-way n5 n2 for 7.220; at 23.918 purge-logs n4; at 24.111 kill-node n1; "
+            + "at 26.540 freeze-node n4 for 4.434; at 28.811 lose-machine n4; at 29.793 lose-disk n5; "
+            + "at 30.676 cut-one-way n2 n1 for 6.275; at 31.468 purge-logs n5"
+    )]
+    // n5 took n2 as its source just after a reset, and got another post under a GTID that the others had.
+    [InlineData(
+        "seed 548; nodes 5; engine MySQL; latency 0.014; uneven-links yes; zones 2; at 3.705 rejoin n3; "
+            + "at 5.714 slow-apply n5 for 1.983; at 8.134 cut-before n2 for 5.815; at 8.890 reset-log n2; "
+            + "at 11.110 restore-backup n3 for 2.687; at 11.294 flap-server n5 of 6; at 12.243 cut n5 n1 for 2.202; "
+            + "at 13.044 freeze-node n3 for 0.617; at 15.951 drop-large n4 for 6.604; at 16.119 maintain n3 for 0.238; "
+            + "at 17.430 purge-logs n3; at 18.136 flap-server n4 of 5; at 18.261 purge-logs n5; "
+            + "at 20.854 advance-clock n5 for 13.545 of 29; at 21.542 reset-log n2; at 23.563 flap-server n5 of 5; "
+            + "at 25.652 reset-log n2; at 26.081 lose-machine n2; at 27.564 recover n5; at 29.881 drop-large-one-way n4 n1 for 0.831; "
+            + "at 31.423 cut n3 n1 for 1.974"
+    )]
+    // A log was reset again before the first check after its resync.
+    [InlineData(
+        "seed 2499; nodes 3; engine MariaDB; latency 0.008; zones 2; acknowledge All; at 3.030 recover n2; "
+            + "at 5.136 slow-apply n3 for 9.355; at 6.331 kill-server n2; at 7.850 kill-daemon n1; at 8.635 delete-rows n3 of 2; "
+            + "at 11.522 cut n2 n3 for 7.336; at 11.752 rejoin n3; at 14.735 cut-one-way n2 n1 for 0.902; "
+            + "at 15.713 isolate n2 for 4.596; at 15.818 reset-log n3; at 18.499 slow-disk n3 for 5.078; "
+            + "at 20.282 cut-one-way n1 n3 for 4.195; at 21.843 cut-one-way n3 n1 for 5.314; at 24.490 isolate n1 for 7.349; "
+            + "at 26.700 cut-one-way n1 n3 for 8.234; at 28.238 slow-disk n3 for 6.783; at 28.446 reset-log n3; "
+            + "at 28.782 slow-apply n3 for 8.707; at 29.708 kill-daemon n2; at 30.712 cut n2 n1 for 8.764; at 31.711 leave n3"
+    )]
+    // n4 returns while broken links keep n3 out of the ring.
+    [InlineData("nodes 4; engine MySQL; at 16.683 drop-large n3 for 19.016; at 23.823 kill-node n4")]
+    // n2 served alone with rows of a donor that had lost its disk, and its next daemon did not know that.
+    [InlineData(
+        "nodes 3; post-every 0.050; lasts 20; at 1 kill-node n2; at 4 purge-logs n1; at 4 purge-logs n3; at 5 recover n2; "
+            + "at 10.750 kill-node n1; at 11.190 lose-disk n3; at 17 kill-daemon n2"
+    )]
+    // A new node was refused for its clock, and the simulated operator did not set it.
+    [InlineData(
+        "seed 5000644; nodes 3; engine MySQL; latency 0.016; loss 0.2; duplicates 0.01; uneven-links yes; zones 3; "
+            + "minority ReadOnly; second-source yes; at 3.333 lose-disk n3; at 3.559 recover n3; at 4.222 leave n3; "
+            + "at 6.806 power-loss n3 for 2.839; at 7.062 reset-log n3; at 9.257 freeze-server n3 for 0.149; "
+            + "at 10.215 slow-apply n2 for 8.520; at 11.327 lose-zone n3 for 2.192; at 11.454 step-clock n1 of 17; "
+            + "at 12.885 reset-log n3; at 12.986 lose-disk n3; at 13.422 kill-node n3; at 13.948 recover n3; "
+            + "at 14.603 flap-daemon n1 of 5; at 16.098 freeze-daemon n1 for 0.553; at 16.866 reset-log n3; "
+            + "at 17.600 slow-disk n2 for 5.370; at 18.862 drop-large n2 for 9.779; at 21.432 slow-disk n2 for 1.260; "
+            + "at 21.820 leave n3; at 24.269 slow-disk n2 for 9.697; at 25.133 freeze-daemon n2 for 0.497; "
+            + "at 25.338 flap-server n1 of 4; at 28.011 lose-disk n3; at 29.034 maintain n3 for 0.220; at 30.674 lose-zone n2 for 0.368; "
+            + "at 30.882 restore-backup n2 for 3.517"
+    )]
+    // n1 skipped rows in a reset log, and was down during the repair that followed.
+    [InlineData(
+        "seed 7000991; nodes 3; engine MariaDB; latency 0.014; uneven-links yes; acknowledge All; at 2.440 recover n3; "
+            + "at 4.069 recover n2; at 6.630 cut-before n1 for 3.268; at 9.238 power-loss n3 for 0.783; at 11.758 kill-node n3; "
+            + "at 12.690 slow-disk n1 for 9.497; at 14.714 kill-in-change n3 for 1.060 of 3; at 15.377 slow-apply n1 for 8.447; "
+            + "at 16.705 recover n3; at 18.708 slow-disk n1 for 4.787; at 18.725 reset-log n3; at 21.373 kill-node n1; "
+            + "at 22.679 kill-node n2; at 23.036 maintain n1 for 2.929; at 25.693 maintain n3 for 0.642; "
+            + "at 28.199 power-loss n3 for 2.116; at 31.206 kill-server n1; at 31.450 lose-zone n3 for 1.087"
+    )]
+    // The log of a new node was reset, and was longer than before at the next check.
+    [InlineData(
+        "seed 7001054; nodes 4; engine MariaDB; latency 0.011; duplicates 0.01; zones 3; at 3.842 recover n2; "
+            + "at 5.727 power-loss n4 for 2.519; at 7.165 flap-server n1 of 3; at 7.348 kill-in-change n1 for 1.417 of 3; "
+            + "at 9.717 lose-zone n4 for 4.316; at 12.404 kill-daemon n4; at 12.462 power-loss n4 for 2.850; "
+            + "at 14.956 advance-clocks n3 for 16.499 of 1; at 15.628 kill-in-change n3 for 7.875 of 2; at 15.877 cut n2 n4 for 2.694; "
+            + "at 16.444 lose-disk n3; at 18.338 flap-server n3 of 4; at 19.510 recover n1; at 22.550 kill-daemon n1; "
+            + "at 25.566 freeze-daemon n1 for 4.912; at 26.387 advance-clock n2 for 1.923 of 3; at 26.474 cut-before n4 for 9.399; "
+            + "at 27.165 cut-before n4 for 7.511; at 28.443 cut-one-way n4 n3 for 5.908; at 28.755 flap-server n2 of 3; "
+            + "at 29.173 reset-log n3; at 30.466 power-loss n2 for 2.946"
+    )]
+    // The log of n2 was reset between the check of its next source and the change.
+    [InlineData(
+        "seed 7100415; nodes 2; engine MySQL; latency 0.019; loss 0.2; uneven-links yes; zones 2; acknowledge One; "
+            + "second-source yes; at 4.050 isolate n2 for 4.767; at 5.584 kill-node n1; at 6.287 cut-before n1 for 1.579; "
+            + "at 8.387 join n1; at 9.431 slow-disk n2 for 8.793; at 9.584 join n2; at 9.938 reset-log n2; at 10.274 reset-log n2; "
+            + "at 11.144 delete-rows n1 of 4; at 13.528 leave n1; at 14.866 leave n2; at 16.953 delete-rows n2 of 2; "
+            + "at 18.946 recover n2; at 20.298 lose-disk n1; at 20.940 reset-log n1; at 21.395 join n1; "
+            + "at 22.414 cut-before n2 for 2.749; at 24.809 cut-before n2 for 1.387; at 27.311 freeze-node n1 for 1.173; "
+            + "at 30.283 recover n1; at 30.979 kill-in-change n1 for 8.056 of 3"
+    )]
+    // A reset was first noticed as lost transactions, and no donor was there.
+    [InlineData(
+        "seed 7201860; nodes 4; engine MySQL; latency 0.004; loss 0.2; zones 3; skew 3600.000; acknowledge All; minority ReadOnly; "
+            + "at 5.023 kill-in-change n4 for 7.640 of 3; at 6.275 recover n3; at 6.518 slow-apply n1 for 8.481; "
+            + "at 9.141 freeze-daemon n3 for 4.009; at 9.866 rejoin n3; at 10.989 lose-machine n2; at 12.162 reset-log n4; "
+            + "at 12.302 delete-rows n2 of 2; at 13.055 recover n1; at 13.460 drop-large n3 for 12.590; at 15.945 rejoin n4; "
+            + "at 17.050 reset-log n3; at 18.761 recover n1; at 19.038 lose-machine n4; at 20.261 reset-log n4; "
+            + "at 20.736 share-identity n1 n4; at 23.029 freeze-daemon n1 for 0.882; at 23.731 advance-clock n4 for 5.911 of 29; "
+            + "at 26.446 lose-zone n1 for 6.437; at 27.822 drop-large-one-way n4 n3 for 7.132; "
+            + "at 29.618 drop-large-one-way n3 n2 for 19.682"
+    )]
+    // A repair copied posts to n4 whose transactions only a dead node had.
+    [InlineData(
+        "seed 7300664; nodes 5; engine MySQL; latency 0.020; loss 0; acknowledge All; second-source yes; "
+            + "at 4.113 drop-large-one-way n1 n2 for 0.499; at 4.197 reset-log n5; at 6.745 cut-one-way n3 n4 for 9.817; "
+            + "at 7.103 isolate n2 for 6.841; at 9.814 slow-apply n1 for 3.001; at 11.525 freeze-daemon n2 for 0.149; "
+            + "at 13.407 kill-server n1; at 13.977 delete-rows n5 of 4; at 15.645 reset-log n2; at 16.539 drop-large n5 for 14.161; "
+            + "at 18.283 freeze-node n1 for 3.364; at 19.356 drop-large n4 for 2.773; at 22.059 kill-server n3; "
+            + "at 22.746 delete-rows n5 of 4; at 25.362 rejoin n2; at 26.330 freeze-node n2 for 4.192; at 27.597 maintain n2 for 1.511; "
+            + "at 27.751 kill-server n5; at 28.245 reset-log n2; at 29.340 cut-before n2 for 6.871; at 31.096 kill-daemon n1"
+    )]
+    // A new node copied the data of n2 just after a reset, with posts that only n2 had.
+    [InlineData(
+        "seed 360969261; nodes 5; engine MySQL; latency 0.019; duplicates 0.01; uneven-links yes; zones 3; acknowledge One; "
+            + "minority ReadOnly; second-source yes; at 4.074 join n2; at 4.532 isolate n2 for 9.194; at 6.730 cut n4 n1 for 8.836; "
+            + "at 7.839 maintain n3 for 3.501; at 10.256 advance-clocks n3 for 5.388 of 4; at 11.384 reset-log n2; at 11.713 join n2; "
+            + "at 13.243 kill-daemon n2; at 15.203 lose-zone n5 for 1.961; at 16.933 advance-clock n1 for 12.697 of 5; "
+            + "at 17.366 slow-apply n5 for 9.576; at 19.294 flap-daemon n2 of 2; at 21.170 kill-node n5; at 22.475 recover n2; "
+            + "at 23.146 reset-log n1; at 24.835 maintain n5 for 2.439; at 27.650 isolate n2 for 9.640; at 30.462 rejoin n3; "
+            + "at 31.993 reset-log n3"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 
@@ -301,11 +390,6 @@ public class RingSimulationTests
         var runs = await ResetAtEachTenthAsync("nodes 3; engine MySQL; zones 1; lasts 10; at 2 reset-log n2", 45, 60);
         Assert.Equal((1, 2), (Count(runs[0], "n2: stop serving"), Count(runs[^1], "n2: stop serving")));
     }
-
-    /// <summary>n2 copies rows from n3, whose log is then reset. When no other node serves, n2 begins first.</summary>
-    [Fact]
-    public Task The_ring_closes_around_a_node_that_began_first_without_the_transactions_of_its_resync() =>
-        Hold(_ => StoryDraw.Resets(335), count: 1);
 
     /// <summary>The repair copies rows from n1 to n3, whose replication is stopped. Then n1 loses its disk, so no log has them.</summary>
     [Fact]

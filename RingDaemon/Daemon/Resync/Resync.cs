@@ -12,8 +12,15 @@ namespace Connect.RingDaemon.Daemon;
 /// <summary>The result of a resync.</summary>
 /// <param name="Fault">Why it failed. It is tried again later. Null if it succeeded.</param>
 /// <param name="Identity">The identity of the server after the resync; null if it failed.</param>
-/// <param name="MustReach">The position that the server must reach before it serves; null if there was no donor.</param>
-public sealed record ResyncResult(string? Fault, ServerIdentity? Identity, GtidSet? MustReach = null);
+/// <param name="Gaps">The <see cref="ServerHistory.Gaps"/> of the new binary log; null if the server has kept its log.</param>
+public sealed record ResyncResult(string? Fault, ServerIdentity? Identity, GtidSet? Gaps = null)
+{
+    /// <summary>The end of the new binary log. Without it, a reset before the next check would not be noticed.</summary>
+    public LogEnd? Log { get; init; }
+
+    /// <summary>Rows were exchanged with another member.</summary>
+    public bool HadDonor { get; init; }
+}
 
 /// <summary>
 /// A resync (docs/internals/resync.md): repairs a server whose GTIDs are wrong, or whose missing transactions are in no log any more. It
@@ -28,9 +35,9 @@ public sealed record ResyncResult(string? Fault, ServerIdentity? Identity, GtidS
 /// <item>Catch up to the donor's position at the end of step 3. Rows that the donor wrote during the copy may be here and only in the
 /// donor's log. If the donor loses its disk now, the resync starts again and saves them.</item>
 /// </list>
-/// Without a donor, the server gets a new identity if necessary and keeps its position. After a reset of its log, or if an earlier attempt
-/// copied rows, it has rows that this position does not show. Then it adds one transaction to its position that does not exist. A node that
-/// returns later lacks this transaction, finds it in no log, and copies rows instead.
+/// Without a donor, the server gets a new identity if necessary and keeps its position. It can have rows that this position does not show,
+/// after a reset of its log or from an earlier attempt. So it adds one transaction to its position that does not exist. A node that returns
+/// later lacks this transaction, finds it in no log, and copies rows instead.
 /// <para>
 /// Every step can be repeated, so an interrupted resync starts from the beginning. The node accepts no posts until the last step is
 /// complete. <see cref="AgentCore"/> decides when that is.
@@ -62,7 +69,6 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
                 { At: ResyncStep.CatchUp } stood => stood with { Damage = damage },
                 var cutOff => cutOff,
             };
-            noted = noted with { HasUnlogged = noted.HasUnlogged || noted.At >= ResyncStep.Copy };
             void At(ResyncStep step) => note.Write(noted with { At = step });
             At(ResyncStep.Save);
             await own.OpenAsync(false, cancel);
@@ -85,9 +91,10 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
                     await actions.RenewIdentityAsync(before, noted.NewServerId.Value, cancel);
             }
             At(ResyncStep.SetPosition);
-            if (donor is null && (noted.HasUnlogged || noted.Damage.Kind == DamageKind.LogReset))
+            if (donor is null)
                 position = position.WithOneMoreOf((await own.IdentityAsync(cancel)).Origin);
             await own.AdoptAsync(position, cancel);
+            var log = await own.LogEndAsync(cancel);
             var after = await own.IdentityAsync(cancel);
             if (!(noted.NewServerId is null ? after.IsSameAs(before) : noted.IsRenewed(after)))
                 throw new ResyncException($"its identity changed in the meantime to server id {after.ServerId}, origin {after.Origin}");
@@ -113,7 +120,7 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
                 $"done in {time.GetElapsedTime(started).TotalSeconds:0.0} s: {saved} rows that only this server had were sent, "
                     + $"{brought} missing rows were copied, {identity}, at [{position}]"
             );
-            return new(null, after, mustReach);
+            return new(null, after, mustReach ?? position) { Log = log, HadDonor = donor is not null };
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or ResyncException or IOException or RowShapeException)
         {
