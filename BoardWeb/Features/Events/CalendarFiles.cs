@@ -105,7 +105,8 @@ internal static partial class CalendarFiles
         return new()
         {
             Uid = UidOf(listed),
-            Sequence = SequenceOf(changed - Uuid7.TimeOf(listed.Post.Id)),
+            // It must rise with each change, and be the same on all nodes.
+            Sequence = (int)Math.Clamp((changed - Uuid7.TimeOf(listed.Post.Id)).TotalSeconds, 0, int.MaxValue),
             DtStamp = new(changed.UtcDateTime),
             DtStart = TimeOf(plan.StartsAt),
             DtEnd = end is null ? null : TimeOf(end.Value),
@@ -119,11 +120,6 @@ internal static partial class CalendarFiles
 
         CalDateTime TimeOf(DateTimeOffset at) => plan.IsAllDay ? new(DateOnly.FromDateTime(at.UtcDateTime)) : new(at.UtcDateTime);
     }
-
-    /// <summary>It must rise with each change, and be the same on all nodes. Milliseconds would fill its 31 bits in a month. Their root
-    /// lasts 36 years, and has steps of 10 ms after a day, and of 0.2 s after a year.</summary>
-    /// <param name="age">That of the post at the change.</param>
-    private static int SequenceOf(TimeSpan age) => (int)Math.Min(2000 * Math.Sqrt(Math.Max(0, age.TotalMilliseconds)), int.MaxValue);
 
     /// <summary>An entry also shows the title of its topic and the address of its post, and returns when that is restored.</summary>
     private static DateTimeOffset ChangedAt(ListedEvent listed)
