@@ -36,10 +36,14 @@ public sealed partial class EventTests
     }
 
     [Theory, InlineData("GMT"), InlineData("gmt"), InlineData("UTC")]
-    public void The_form_and_the_API_take_GMT_and_UTC_without_summer_time(string zone)
+    public void The_API_takes_GMT_and_UTC_and_the_form_asks_for_a_city_instead_of_GMT(string zone)
     {
         var start = new DateTimeOffset(2030, 5, 8, 9, 0, 0, TimeSpan.Zero);
-        Assert.Equal(start, new EventForm("2030-05-08", "09:00", "", "", zone, "").Read().Body!.StartsAt);
+        var (body, refusal) = new EventForm("2030-05-08", "09:00", "", "", zone, "").Read();
+        if (zone == "UTC")
+            Assert.Equal(start, body!.StartsAt);
+        else
+            Assert.Contains("Europe/London", refusal!.Reason);
         Assert.Equal(start.DateTime, new EventBody(start, TimeZone: zone).Read(null, NewYear).Plan!.Local(start).DateTime);
     }
 

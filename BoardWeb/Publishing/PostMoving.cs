@@ -157,8 +157,10 @@ public sealed class PostMoving(
             .Where(p => !p.IsHeld)
             .Select(p => (Post: p, Place: move.PlaceOf(p)))
             .Concat(earlier.Where(pair => !pair.Copy.IsHeld).Select(pair => (pair.Post, Place: pair.Copy.Id)));
-        await readers.CopyAsync(from, to.Topic is null ? null : target, move.Target, [.. placed.OrderBy(pair => pair.Post.Id)], cancel);
-        if (chosen is not null || (moved.Count == 0 && from.IsMerged))
+        var wasMerged = chosen is null && moved.Count == 0 && from.IsMerged;
+        if (!wasMerged)
+            await readers.CopyAsync(from, to.Topic is null ? null : target, move.Target, [.. placed.OrderBy(pair => pair.Post.Id)], cancel);
+        if (chosen is not null || wasMerged)
             return new(move.Target, moved.Count, result) { Audience = after.Audience };
         // At the end, so that readers can reach the posts at any time.
         result = await writes.WriteAsync(new(move.OfMerge));

@@ -63,6 +63,9 @@ public sealed record EventForm(string Day, string Start, string LastDay, string 
         var isAllDay = Start.Length == 0;
         if (Day.Length == 0 || (isAllDay && End.Length > 0))
             return Invalid(T["Events.StartMissing"]);
+        // In summer, people in London mean their own time by it. The times of the API have an offset.
+        if (!isAllDay && Zone.Trim().Equals("GMT", StringComparison.OrdinalIgnoreCase))
+            return Invalid(T["Events.ZoneAmbiguous", "GMT", "Europe/London"]);
         var (name, fault) = EventBody.ReadZone(isAllDay ? "" : Zone);
         if (fault is not null)
             return Invalid(fault);
