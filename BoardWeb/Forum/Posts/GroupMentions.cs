@@ -49,18 +49,18 @@ public sealed class GroupMentions(GroupDirectory groups, AccountReader accounts,
         return found;
     }
 
-    /// <summary>An error if the text adds mentions, and has more than can be notified.</summary>
+    /// <summary>An error if the text adds a person or group, and has more than can be notified. Other words do not count.</summary>
     /// <param name="before">The text that it replaces; empty for a new post.</param>
     public async Task<Refusal?> WhyTooManyAsync(ClaimsPrincipal user, string before, string body, CancellationToken cancel)
     {
         if (body.AsSpan().CountAny(Mentions.AtSigns.AsSpan()) <= Mentions.MaxPeople)
             return null;
         var keys = MarkdownText.MentionsIn(body);
-        if (keys.Count <= Mentions.MaxPeople || AddedTo(before, body).Count == 0)
+        if (keys.Count <= Mentions.MaxPeople || AddedTo(before, body) is not [_, ..] added)
             return null;
         var people = await database.ReadAsync(c => Mentions.Find(c, keys), cancel);
         var mentioned = await AddAsync(keys, people, Identity.AccountOf(user)!.Value, cancel);
-        return mentioned.Count > Mentions.MaxPeople || keys.Count > Mentions.MaxNames
+        return mentioned.Count > Mentions.MaxPeople && added.Exists(key => Mentions.LinkOf(key, mentioned) is not null)
             ? Refusal.OfBody(T["MentionsTooMany", Mentions.MaxPeople])
             : null;
     }

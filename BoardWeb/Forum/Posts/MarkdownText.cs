@@ -158,8 +158,7 @@ public sealed partial class MarkdownText
         WithTabStops(document.ToHtml(Pipeline)) is var html && html.Length <= maxLength ? html : PlainText(body);
 
     /// <summary>
-    /// The keys (<see cref="Mentions.KeyOf"/>) of all people mentioned in a text, without duplicates; at most one more than <see
-    /// cref="Mentions.MaxNames"/>.
+    /// The keys (<see cref="Mentions.KeyOf"/>) of all people mentioned in a text, without duplicates.
     /// </summary>
     /// <param name="formulas">Leaves out those in formulas. It never adds one, so limits can be checked without it.</param>
     public static IReadOnlyList<string> MentionsIn(string body, bool formulas = false) =>
@@ -175,10 +174,7 @@ public sealed partial class MarkdownText
         {
             var document = Parse(body, formulas);
             var active = ActiveMentions(document);
-            return
-            [
-                .. document.Descendants<MentionInline>().Where(active.Contains).Select(m => m.Key).Distinct().Take(Mentions.MaxNames + 1),
-            ];
+            return [.. document.Descendants<MentionInline>().Where(active.Contains).Select(m => m.Key).Distinct()];
         }
         catch (Exception)
         {

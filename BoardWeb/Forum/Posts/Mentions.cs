@@ -97,8 +97,8 @@ public static class Mentions
     /// <summary>The maximum number of people and groups that a text can mention: enough for a team. Each gets a row.</summary>
     public const int MaxPeople = 50;
 
-    /// <summary>The maximum number of names that are looked up for a text. Most of them can be words that mean nobody.</summary>
-    public const int MaxNames = 500;
+    /// <summary>The number of names in one query. A pasted log can have thousands that mean nobody.</summary>
+    private const int NamesAtOnce = 100;
 
     /// <summary>Stands before the key of a group where it is stored with those of people. No name of a person begins like this.</summary>
     public const string OfGroup = "@";
@@ -157,12 +157,13 @@ public static class Mentions
     {
         if (keys.Count == 0)
             return [];
-        var accounts = NameQueries.Owners(connection, [.. keys.SelectMany(Candidates).Select(k => k.Split('~')[0]).Distinct()]);
+        var names = keys.SelectMany(Candidates).Select(k => k.Split('~')[0]).Distinct();
+        var accounts = names.Chunk(NamesAtOnce).SelectMany(some => NameQueries.Owners(connection, some)).ToLookup(a => a.Key);
         var found = new Dictionary<string, Guid>();
         foreach (var key in keys)
         foreach (var name in Candidates(key))
         {
-            var account = accounts.Find(a => a.Key == name || $"{a.Key}~{Ids.SuffixOf(a.Account)}" == name);
+            var account = accounts[name.Split('~')[0]].FirstOrDefault(a => a.Key == name || $"{a.Key}~{Ids.SuffixOf(a.Account)}" == name);
             if (account.Key is null)
                 continue;
             found[name] = account.Account;
