@@ -14,10 +14,11 @@ public sealed class NotificationsModel(NotificationReader notifications, ReadMar
     public async Task OnGetAsync(Guid? after, CancellationToken cancel)
     {
         IsLaterPage = after is not null;
+        var arrived = await marks.BeginPageAsync(Me!.Value, Me.Value, cancel);
         Shown = await notifications.PageAsync(User, after, NotificationReader.PageSize, cancel);
         if (IsLaterPage || Me is not { } me || !HttpMethods.IsGet(Request.Method) || Request.Headers.ContainsKey("Sec-Purpose"))
             return;
         if (Shown.Latest is { } latest)
-            await marks.AddAsync(me, me, latest, cancel);
+            await marks.AddAsync(me, me, latest, cancel, arrived);
     }
 }

@@ -41,6 +41,6 @@ public sealed class MailedReading(
         var sent = await log.OfAsync(account, Uuid7.TimeOf(posts[0].Date) - CallbackLog.ClockReserve, cancel);
         sent.RemoveAll(mail => mail.Target != NotificationMails.Target || mail.Outcome == LoggedCallback.Refused);
         if (posts.TakeWhile(post => post.Id == answered || sent.Exists(mail => mail.Has(post.Id))).LastOrDefault() is { } last)
-            await marks.AddAsync(account, topic.Id, coverage.To(last.Date), cancel);
+            await marks.AddAsync(account, topic.Id, last.Id, cancel, coverage);
     }
 }

@@ -190,6 +190,7 @@ public sealed class TopicModel(
             (_, _, _, { }) => (PageFrom.End, null),
             _ => (PageFrom.Start, (Guid?)null),
         };
+        Coverage? arrived = Me is null || PageReading.MayRunScripts(Request) ? null : await marks.BeginPageAsync(Me.Value, id, cancel);
         await LoadAsync(topic, from, key, cancel);
         if (at is { } linked && !query.IsOld && await FindMovedAsync(linked, cancel) is { } moved)
             return LocalRedirect(moved.Address);
@@ -197,10 +198,10 @@ public sealed class TopicModel(
             SplitFrom = await topics.FindAsync(source, User, cancel);
         if (Me is { } me && PageReading.EndOf(Shown, me, PlaceOfUnread, Request.Query) is { } last)
         {
-            if (PageReading.MayRunScripts(Request))
+            if (arrived is null)
                 ReadWithoutScripts = last;
             else
-                await MarkReadAsync(topic.Id, last);
+                await MarkReadAsync(topic.Id, last, arrived);
         }
         if (quote is not null && Shown.Answered is { IsDeleted: false } quoted)
             AddQuote(PostRules.Quote(quoted.Writer, quoted.ShownBody, quoted.Address));
@@ -311,11 +312,11 @@ public sealed class TopicModel(
         return new JsonResult(answer with { Reply = reply });
     }
 
-    private async ValueTask MarkReadAsync(Guid topic, Guid post)
+    private async ValueTask MarkReadAsync(Guid topic, Guid post, Coverage? arrived = null)
     {
         // Browsers can fetch a page before the user opens it. That does not count as reading.
         if (HttpMethods.IsGet(Request.Method) && !Request.Headers.ContainsKey("Sec-Purpose"))
-            await marks.ShownAsync(Me!.Value, topic, post, HttpContext.RequestAborted);
+            await marks.ShownAsync(Me!.Value, topic, post, HttpContext.RequestAborted, arrived);
     }
 
     /// <summary>Adds a quote to the text, unless the page was only reloaded.</summary>

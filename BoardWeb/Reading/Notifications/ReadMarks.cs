@@ -43,10 +43,18 @@ public sealed class ReadMarks(
 
     private readonly WakeSignal _wake = new();
 
-    /// <summary>Notes a read mark for the next batch, and returns immediately.</summary>
-    public void Add(Guid account, Guid topic, Guid upTo)
+    /// <summary>A page that sets a mark calls it before it reads. So the mark covers no row that arrives meanwhile.</summary>
+    public async ValueTask<Coverage> BeginPageAsync(Guid account, Guid subject, CancellationToken cancel)
     {
-        var mark = MarkOf(account, topic, upTo);
+        await feed.CurrentAsync(cancel);
+        return ShownNow(account, subject);
+    }
+
+    /// <summary>Notes a read mark for the next batch, and returns immediately.</summary>
+    /// <param name="shown">From <see cref="BeginPageAsync"/>; null for what the node can show now.</param>
+    public void Add(Guid account, Guid topic, Guid upTo, Coverage? shown = null)
+    {
+        var mark = MarkOf(account, topic, upTo, shown);
         if (reader.Known(account, topic) is { } saved && !progress.IsInTopic(mark, saved.Marks.With(reader.Unsaved.Of(account, topic))))
             return;
         // Without the loop, pages would count a mark that is never saved.
@@ -57,9 +65,9 @@ public sealed class ReadMarks(
     }
 
     /// <summary>As <see cref="Add"/>, for a page of a topic. It waits only if the reader has marked the topic as unread.</summary>
-    public async ValueTask ShownAsync(Guid account, Guid topic, Guid upTo, CancellationToken cancel)
+    public async ValueTask ShownAsync(Guid account, Guid topic, Guid upTo, CancellationToken cancel, Coverage? shown = null)
     {
-        Add(account, topic, upTo);
+        Add(account, topic, upTo, shown);
         try
         {
             if (gate.Closed is null)
@@ -73,12 +81,8 @@ public sealed class ReadMarks(
 
     /// <summary>As <see cref="Add"/>, but waits until the mark is saved or dropped.</summary>
     /// <param name="subject">A topic, a channel, or the account itself for its notifications.</param>
-    public Task AddAsync(Guid account, Guid subject, Guid upTo, CancellationToken cancel) =>
-        SaveAsync([MarkOf(account, subject, upTo)], cancel);
-
-    /// <summary>The same for what the node had at an earlier moment.</summary>
-    public Task AddAsync(Guid account, Guid subject, Coverage coverage, CancellationToken cancel) =>
-        SaveAsync([new(account, subject, coverage)], cancel);
+    public Task AddAsync(Guid account, Guid subject, Guid upTo, CancellationToken cancel, Coverage? shown = null) =>
+        SaveAsync([MarkOf(account, subject, upTo, shown)], cancel);
 
     /// <summary>Saves a read mark, unless the user has already read this far.</summary>
     public Task<WriteResult> MarkAsync(Guid account, Guid subject, Guid upTo, CancellationToken cancel) =>
@@ -175,9 +179,11 @@ public sealed class ReadMarks(
         return await unreadAgain.ReadOnAsync(account, subjects, upTo, cancel) ?? result;
     }
 
+    private ReadMark MarkOf(Guid account, Guid subject, Guid upTo, Coverage? shown = null) =>
+        new(account, subject, (shown ?? ShownNow(account, subject)).To(reader.MarkAt(subject, upTo)));
+
     /// <summary>Held posts cause no notifications, so the list of these shows them to nobody.</summary>
-    private ReadMark MarkOf(Guid account, Guid subject, Guid upTo) =>
-        new(account, subject, (subject == account ? arrived.Now() : arrived.ShownIn(subject)).To(reader.MarkAt(subject, upTo)));
+    private Coverage ShownNow(Guid account, Guid subject) => subject == account ? arrived.Now() : arrived.ShownIn(subject);
 
     /// <summary>Saves those that cover more than the saved ones. The caller has made the feed current.</summary>
     private async Task<WriteResult> MarkAsync(IReadOnlyCollection<ReadMark> marks, CancellationToken cancel)
