@@ -89,6 +89,14 @@ public sealed class CallbackLog(BoardDatabase database, WriteBatcher writes, Cha
         ];
     }
 
+    /// <summary>An id from the time at which all nodes began to send posts for their approval: that of the first mark with a coverage.
+    /// The highest id if there is none.</summary>
+    public async Task<Guid> UpgradeAsync(CancellationToken cancel) =>
+        feed.Has(CoreTables.ReadCoverage)
+        && await database.ReadAsync(c => c.ExecuteScalar<byte[]>("SELECT MIN(id) FROM read_coverage"), cancel) is { } first
+            ? Ids.Of(first)
+            : Guid.AllBitsSet;
+
     public Task AddAsync(Guid account, LoggedCallback call) =>
         writes.WriteAsync(
             new(next =>

@@ -68,6 +68,7 @@ public sealed class CallbackReader(
     TopicReader topics,
     PostReader posts,
     ClosedBoard closed,
+    CallbackLog log,
     RowDates dates,
     TimeProvider time
 )
@@ -108,6 +109,8 @@ public sealed class CallbackReader(
                 unseen.Remove(decided);
         var viewer = Viewer.Of(reader) with { OnlyPublished = true };
         var written = await posts.FindAsync([.. unseen.Select(n => PostOf(n)!.Value).Distinct()], viewer, cancel);
+        // What an old release has approved keeps its own date, so that the upgrade sends no old post.
+        var upgrade = unseen.Exists(n => n.Unseen.Any(post => post.Approval is not null)) ? await log.UpgradeAsync(cancel) : Guid.Empty;
         var calls =
             from n in unseen
             from call in n.Kind == NotificationKind.Topic ? OfTopic(n) : OfOther(n)
@@ -120,7 +123,8 @@ public sealed class CallbackReader(
             from post in n.Unseen
             where post.Id != n.Newest || written.GetValueOrDefault(post.Id) is { IsDeleted: false }
             let isMoved = post.Origin == ImportedRow.Origin
-            select new Callback(post.Published, TimeOf(post.Published), n.Topic, post.Id, post.Author, IsFurtherMessage: true, isMoved)
+            let date = post.Published > upgrade ? post.Published : post.Date
+            select new Callback(date, TimeOf(date), n.Topic, post.Id, post.Author, IsFurtherMessage: true, isMoved)
             {
                 IsBundled = post is { IsPublic: true, CanBeLate: true },
             };
