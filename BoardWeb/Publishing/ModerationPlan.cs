@@ -13,6 +13,7 @@ namespace Connect.BoardWeb.Publishing;
 /// <summary>Collects what a moderator changes in one transaction, and asks once if that adds readers.</summary>
 public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, DecisionWriter writer)
 {
+    private readonly List<TopicView> _topics = [];
     private Refusal? _forbidden;
 
     /// <summary>The first one of <see cref="MoreReaders"/>.</summary>
@@ -30,6 +31,7 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
     {
         var (changes, question) = await editing.PlanAsync(user, topic, wanted, cancel);
         Changes.AddRange(changes);
+        _topics.Add(topic);
         Ask(question);
     }
 
@@ -82,6 +84,7 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
             return _forbidden;
         if (Question is not null && !allowMoreReaders)
             return Question;
+        await editing.KeepReadAsync(_topics, Changes, CancellationToken.None);
         return await Outcome.OfAsync(allowMoreReaders, async () =>
             await writer.DecideAsync(user, reason, Changes, next => Rows.SelectMany(rows => rows(next)))
         );

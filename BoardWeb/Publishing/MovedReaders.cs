@@ -23,6 +23,7 @@ public sealed class MovedReaders(
     ReaderTopics reader,
     TopicDirectory directory,
     ArrivedRows arrived,
+    MarkProgress progress,
     RowDates dates
 )
 {
@@ -64,6 +65,41 @@ public sealed class MovedReaders(
                 )
             );
         }
+    }
+
+    /// <summary>For topics that are about to leave their channels: what the marks of these have covered stays read.</summary>
+    public async Task KeepReadAsync(IReadOnlyCollection<TopicView> topics, CancellationToken cancel)
+    {
+        if (topics.Count == 0)
+            return;
+        Guid[] subjects = [.. topics.Select(topic => topic.Id).Union(topics.Select(topic => topic.Channel))];
+        for (var last = Guid.Empty; await database.ReadAsync(c => AccountsAfter(c, last), cancel) is [.., var end] some; last = Ids.Of(end))
+        {
+            var marks = await database.ReadAsync(c => reader.ReadMarks(c, some.ConvertAll(Ids.Of), subjects), cancel);
+            var copies =
+                from ofChannel in marks
+                join topic in topics on ofChannel.Key.Subject equals topic.Channel
+                let account = ofChannel.Key.Account
+                from copy in CopiesOf(ofChannel.Value.Marks, account, topic, marks.GetValueOrDefault((account, topic.Id)).Marks)
+                select copy;
+            foreach (var rows in copies.Chunk(2 * AtOnce))
+                await writes.WriteAsync(new(next => [.. rows.Select(row => row(next()))]));
+        }
+    }
+
+    /// <summary>The rows for those marks of a channel that cover more of a topic than its own. Each gets its id.</summary>
+    private IEnumerable<Func<Guid, NewRow>> CopiesOf(MarkSet ofChannel, Guid account, TopicView topic, MarkSet own)
+    {
+        // Posts from before the sign-up are never unread.
+        var floor = Ids.Highest(dates.Of(account), own.Whole);
+        if (InTopic(ofChannel.Whole) is var whole && whole >= topic.Id && whole > floor)
+            yield return id => new NewReadMark(id, account, topic.Id, whole);
+        // They are not from now, so no higher mark of this node may stand for them.
+        foreach (var part in ofChannel.Parts.Select(part => part.To(InTopic(part.UpTo))))
+            if (part.UpTo >= topic.Id && part.UpTo > floor && progress.IsInTopic(new(account, topic.Id, part), own))
+                yield return id => new NewReadCoverage(id, account, topic.Id, part, IsBehind: true);
+
+        Guid InTopic(Guid mark) => mark < topic.LastPost ? mark : topic.LastPost;
     }
 
     private static List<byte[]> AccountsAfter(DbConnection connection, Guid last) =>

@@ -26,7 +26,8 @@ public sealed class TopicEditing(
     MoreReaders readers,
     Reports reports,
     TopicLocks locks,
-    ChannelReader channels
+    ChannelReader channels,
+    MovedReaders moved
 )
 {
     public static bool MayRename(TopicView topic, ClaimsPrincipal user) =>
@@ -74,8 +75,13 @@ public sealed class TopicEditing(
         )
             return refusal with { Errors = [("title", refusal.Reason)] };
         reason = await review.ReasonAsync(user, reason, new(topic.Id), cancel);
+        await KeepReadAsync([topic], changes, cancel);
         return await Outcome.OfAsync(allowMoreReaders, () => decisions.SaveAsync(user, reason, changes));
     }
+
+    /// <summary>Call it before the changes are saved, so that a move makes no post unread even for a moment.</summary>
+    internal Task KeepReadAsync(IEnumerable<TopicView> topics, IReadOnlyList<Change> changes, CancellationToken cancel) =>
+        moved.KeepReadAsync([.. topics.Where(t => changes.Any(c => c.Subject == t.Id && c.Property == DecisionProperty.Channel))], cancel);
 
     /// <summary>The changes to save, and the answer of <see cref="MoreReaders"/>. Hiding a topic closes the reports that the
     /// actor handles. The caller checks rights and title.</summary>

@@ -191,6 +191,57 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
     }
 
     [Fact]
+    public async Task A_topic_that_leaves_a_marked_channel_keeps_what_was_read_and_what_was_not()
+    {
+        var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
+        await stage.CallAsync("POST channels", new { slug = "elsewhere", title = "Elsewhere" });
+        var (read, open) = (await AskAsync(bob), await AskAsync(bob));
+        var held = await HoldAsync(open, bob);
+        await stage.CallAsync("PUT channels/general/read", new { upTo = await PostAsync(open, "a later reply") }, ann);
+        await stage.CallAsync($"POST waiting/{held}/approve", new { });
+
+        foreach (var topic in new[] { read, open })
+            await stage.CallAsync($"PATCH topics/{topic}", new { channel = "elsewhere" });
+
+        await ExpectAsync(ann, open, held, bell: 0);
+        Assert.Null(await FirstUnreadAsync(ann, read));
+    }
+
+    [Fact]
+    public async Task The_mark_of_a_page_covers_no_post_that_arrives_while_the_page_is_made()
+    {
+        var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
+        var talk = await WriteToAsync(ann, bob);
+        var (late, arriveAsync) = WriteElsewhere(talk, bob, ann);
+        var (later, marks) = (await PostAsync(talk, "a later message", bob), A.Service<ReadMarks>());
+        var shown = await marks.BeginPageAsync(ann.Account.Id, talk, default);
+        await arriveAsync();
+        await A.StepAsync();
+
+        await marks.AddAsync(ann.Account.Id, talk, later, default, shown);
+
+        await ExpectAsync(ann, talk, late, bell: 1);
+    }
+
+    [Fact]
+    public async Task A_post_that_was_approved_before_the_upgrade_keeps_its_age_for_emails()
+    {
+        var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
+        await WithoutSendingAsync(async () =>
+        {
+            var held = await HoldAsync(await AskAsync(ann), bob);
+            await stage.CallAsync($"POST waiting/{held}/approve", new { });
+            await A.StepAsync();
+            var reader = A.Service<CallbackReader>();
+            Assert.Single(await reader.UnseenAsync(ann.Account, since: held, default));
+
+            await stage.Ring.SqlAsync(c => c.Execute("DELETE FROM read_coverage"));
+
+            Assert.Empty(await reader.UnseenAsync(ann.Account, since: held, default));
+        });
+    }
+
+    [Fact]
     public async Task Old_marks_and_old_rows_of_the_log_cover_all_earlier_posts()
     {
         var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
@@ -284,7 +335,7 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
         var names = Enumerable.Range(0, Mentions.MaxPeople + 1).Select(i => $"team{i}").ToList();
         await A.Service<WriteBatcher>().WriteAsync(new(next => [.. names.Select(name => NewAccountOf(next(), name))]));
         var (topic, _) = await stage.Ring.TopicAsync("For the team");
-        var nobody = Enumerable.Range(0, 100).Select(i => $"nobody{i}");
+        var nobody = Enumerable.Range(0, 1000).Select(i => $"nobody{i}");
 
         var post = await PostAsync(topic, TextOf(nobody.Concat(names.Skip(1))));
 
@@ -299,6 +350,11 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
             Assert.Equal(HttpStatusCode.UnprocessableEntity, answer.StatusCode);
             Assert.Contains("at most 50 people", await answer.Content.ReadAsStringAsync());
         }
+
+        var (old, by) = (A.Service<Uuid7>().Next(), (await stage.PersonAsync()).Account.Id);
+        await A.Service<WriteBatcher>().WriteAsync(new(_ => [PostOf(old, topic, by, TextOf(names))]));
+        await stage.CallAsync($"PUT posts/{old}", new { body = $"{TextOf(names)} @nobody" });
+        await PostAsync(topic, $"```\n{TextOf(names)}\n```");
 
         static string TextOf(IEnumerable<string> names) => string.Join(' ', names.Select(name => $"@{name}"));
 

@@ -132,7 +132,9 @@ internal sealed partial class Rights(Step step)
     /// <summary>It repeats what a moved post had in its old place.</summary>
     private bool IsCopy(Row row)
     {
-        if (row.Table is "attention" or "read_mark" or "read_coverage" or "file_use" || row["kind"] == "carry")
+        if (row.Table is "read_mark" or "read_coverage")
+            return IsMove || step.Rows.Exists(other => other["property"] == "channel" && other["subject_id"] == row["subject_id"]);
+        if (row.Table is "attention" or "file_use" || row["kind"] == "carry")
             return IsMove;
         var post = row.Table switch
         {
