@@ -1,17 +1,22 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Inbox;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Histories.Leaks;
 using Connect.BoardWeb.Tests.Histories.TwoSides;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Microsoft.Extensions.DependencyInjection;
 using MimeKit;
 
 namespace Connect.BoardWeb.Tests.Histories.News;
 
 /// <summary><see cref="TwoSides.Sides"/> with a mail server. They send, take emails and save the marks of pages only on request.</summary>
-internal sealed class MailingSides(Sides sides, SmtpSink sink) : IAsyncDisposable
+internal sealed class MailingSides(Sides sides, SmtpSink sink, NewsFault? planted) : IAsyncDisposable
 {
     private const string Address = "board@connect.example";
 
@@ -21,19 +26,31 @@ internal sealed class MailingSides(Sides sides, SmtpSink sink) : IAsyncDisposabl
 
     public SmtpSink Sink => sink;
 
-    public static async Task<MailingSides> StartAsync(StageOn stage)
+    /// <param name="planted">A fault that the histories must find.</param>
+    public static async Task<MailingSides> StartAsync(StageOn stage, NewsFault? planted = null)
     {
         var sink = SmtpSink.Start(authentication: false);
         var ring = With(RingSettings.Empty, RingSettings.Mail, $"host=127.0.0.1 port={sink.Port} tls=none from={Address}");
         ring = With(ring, RingSettings.Inbox, $"host=mailbox.invalid account=board password=unused key=shared address={Address}");
         var sides = await Sides.StartAsync(stage, replica => HistoryBoard.StartAsync(replica.Server, replica.Schema, Change, Configure));
-        return new(sides, sink);
+        // Until all nodes have this step, a mark covers all earlier posts.
+        if (planted is NewsFault.ApprovedPostLost or NewsFault.LatePostLost)
+            foreach (var node in sides.Both.Select(side => side.Board.Node))
+            {
+                node.Daemon.SchemaStep = CoreTables.ReadCoverage.Step - 1;
+                await Wait.UntilAsync(() => Task.FromResult(!node.Service<WriteBatcher>().AllHave(CoreTables.ReadCoverage.Step)), "a step");
+            }
+        return new(sides, sink, planted);
 
         void Change(IServiceCollection services)
         {
             SendingBoard.SendOnRequest(services);
             services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == typeof(InboxReader)));
             services.AddSingleton(new MarkDelay(Timeout.InfiniteTimeSpan));
+            if (planted != NewsFault.EarlierPostNotMailed)
+                return;
+            services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == typeof(NotificationMails)));
+            services.AddSingleton<NotificationMails>().AddSingleton<ICallbackRoute, OnlyLastPost>();
         }
 
         void Configure(NodeSettings settings)
@@ -69,16 +86,34 @@ internal sealed class MailingSides(Sides sides, SmtpSink sink) : IAsyncDisposabl
     }
 
     /// <summary>The email reaches the board where its mailbox hands it over.</summary>
-    public Task<Handled> ReceiveAsync(Side side, MimeMessage mail)
+    public async Task<Handled> ReceiveAsync(Side side, Guid from, MimeMessage mail)
     {
         var node = side.Board.Node;
         sides.AgreeOnTime();
-        return node.Service<MailIntake>().TakeAsync(new(mail, new(default, DateTimeOffset.UtcNow, 0)), node.Settings.Inbox(), default);
+        var intake = node.Service<MailIntake>();
+        var handled = await intake.TakeAsync(new(mail, new(default, DateTimeOffset.UtcNow, 0)), node.Settings.Inbox(), default);
+        if (planted == NewsFault.UnmailedPostLost && handled.Topic is { } topic)
+            node.Service<ReadMarks>().Add(from, topic, node.Service<Uuid7>().Next());
+        return handled;
     }
 
     public async ValueTask DisposeAsync()
     {
         await sides.DisposeAsync();
         await sink.DisposeAsync();
+    }
+
+    private sealed class OnlyLastPost(NotificationMails mails) : ICallbackRoute
+    {
+        public Table Subscribers => mails.Subscribers;
+
+        public async Task<IReadOnlyList<CallbackTarget>> TargetsAsync(AccountView account, CancellationToken cancel) =>
+            [
+                .. from target in await mails.TargetsAsync(account, cancel)
+                select target with
+                {
+                    SendAsync = (message, stop) => target.SendAsync(message with { Posts = [] }, stop),
+                },
+            ];
     }
 }

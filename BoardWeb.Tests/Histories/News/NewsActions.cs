@@ -101,7 +101,7 @@ internal sealed class NewsActions(Scene s, NewsModel model, MailingSides boards,
         var (who, mail) = s.OneOf<(Person, MimeMessage)>(_mails.FindAll(known => IsStillThere(known.To, check.PostsIn(known.Mail))));
         var (topic, word) = (check.PostsIn(mail)[^1].Topic, s.Model.NewWord());
         using var answer = people[who].Reply(mail, word);
-        var handled = await boards.ReceiveAsync(at.Side, answer);
+        var handled = await boards.ReceiveAsync(at.Side, people[who].Account.Id, answer);
         check.Note($"     {who.Name} answers the email with {check.PostsIn(mail)[^1].Word}: {word} -> {handled.Outcome}");
         // The topic can have gained readers since the email, and the author can be too fast.
         if (handled.Topic is null)

@@ -26,4 +26,7 @@ internal enum NewsFault
 }
 
 internal sealed class NewsException(IReadOnlyList<(NewsFault Fault, string Text)> findings)
-    : WrongAnswerException(string.Concat(findings.Select(finding => $"\n{finding.Fault}: {finding.Text}")));
+    : WrongAnswerException(string.Concat(findings.Select(finding => $"\n{finding.Fault}: {finding.Text}")))
+{
+    public IEnumerable<NewsFault> Faults => findings.Select(finding => finding.Fault);
+}

@@ -19,6 +19,28 @@ public sealed class NewsHistoryTests(MariaDbStage mariaDb, MySqlStage mysql, New
     public async Task A_post_was_there_when_it_was_marked_or_is_unread_notified_and_mailed(int seed) =>
         Assert.True(await new NewsHistory(await shared.OnAsync(StageOf(seed)), seed).RunAsync() > 0);
 
+    [Theory, Trait("Run", "all")]
+    [InlineData(nameof(NewsFault.EarlierPostNotMailed))]
+    [InlineData(nameof(NewsFault.UnmailedPostLost))]
+    [InlineData(nameof(NewsFault.ApprovedPostLost), nameof(NewsFault.LatePostLost))]
+    public async Task A_planted_fault_breaks_the_rule(params string[] kinds)
+    {
+        var missing = kinds.Select(Enum.Parse<NewsFault>).ToList();
+        await using var boards = await MailingSides.StartAsync(mariaDb, missing[0]);
+        foreach (var seed in (int[])[5, 7, 3, 2, 1, 4])
+            try
+            {
+                await new NewsHistory(boards, seed).RunAsync();
+            }
+            catch (HistoryException e) when (e.InnerException is NewsException found)
+            {
+                missing.RemoveAll(found.Faults.Contains);
+                if (missing.Count == 0)
+                    return;
+            }
+        Assert.Empty(missing);
+    }
+
     /// <summary><c>scripts/test --all histories</c> runs it.</summary>
     [Fact(Explicit = true), Trait("Run", "all"), Trait("Part", "histories")]
     public async Task No_history_in_the_given_time_loses_news_or_repeats_it()
