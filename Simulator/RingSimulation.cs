@@ -60,7 +60,7 @@ internal static class RingSimulation
             !Check(
                 ring,
                 ring.RunUntil(
-                    () => ring.IsClosedAtRest() && ring.Present.All(d => d.Report is { Serving: true, Writable: true }),
+                    () => ring.IsClosedAtRest() && ring.Present.All(d => d.Report is { Serving: true, Writable: true } && !WasJustReset(d)),
                     ToSettle
                 ),
                 "ring-open",
@@ -107,6 +107,10 @@ internal static class RingSimulation
             return;
         ring.Checks.Rested();
     }
+
+    /// <summary>Its daemon cannot have noticed the reset yet, so the resync is still to come.</summary>
+    private static bool WasJustReset(SimulatedDaemon daemon) =>
+        daemon.Server is { Disk.IsReset: true } server && server.World.Now - server.LogsChangedAt < TimeSpan.FromSeconds(1);
 
     private static bool NamesABrokenLink(SimulatedDaemon daemon) => !daemon.Gossip.Facts.Unreached.Names.IsEmpty;
 

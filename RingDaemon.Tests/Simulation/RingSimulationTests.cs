@@ -329,6 +329,16 @@ public class RingSimulationTests
             + "at 23.146 reset-log n1; at 24.835 maintain n5 for 2.439; at 27.650 isolate n2 for 9.640; at 30.462 rejoin n3; "
             + "at 31.993 reset-log n3"
     )]
+    // A log was reset just before the end of the faults, and the time for its resync was too short.
+    [InlineData(
+        "seed 752376872; nodes 2; engine MySQL; latency 0.011; uneven-links yes; zones 3; second-source yes; "
+            + "at 4.508 flap-server n1 of 2; at 6.061 restore-backup n1 for 8.635; at 6.390 delete-rows n2 of 2; at 8.297 leave n2; "
+            + "at 9.874 delete-rows n1 of 4; at 10.397 reset-log n1; at 10.783 advance-clock n2 for 8.998 of 26; "
+            + "at 11.828 cut n2 n1 for 0.352; at 14.279 delete-rows n1 of 1; at 16.302 delete-rows n2 of 1; at 17.095 lose-disk n1; "
+            + "at 17.566 delete-rows n2 of 2; at 17.900 delete-rows n2 of 2; at 18.495 freeze-node n2 for 5.743; at 21.222 recover n1; "
+            + "at 22.653 maintain n1 for 3.967; at 23.572 freeze-node n2 for 1.867; at 26.185 delete-rows n2 of 3; "
+            + "at 28.229 delete-rows n1 of 4; at 30.338 drop-large n2 for 7.574; at 31.790 reset-log n2"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 
