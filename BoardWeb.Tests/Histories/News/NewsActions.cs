@@ -123,12 +123,12 @@ internal sealed class NewsActions(Scene s, NewsModel model, MailingSides boards,
         );
 
         bool IsStillThere(Person reader, List<NewsPost> posts) =>
-            posts.Count > 0 && posts.TrueForAll(post => !post.WasMoved && model.IsShown(post, reader, at));
+            posts.Count > 0 && posts.TrueForAll(post => !post.WasMoved && NewsModel.IsShown(post, reader, at));
     }
 
     public Task MuteOrFollow(Moment at)
     {
-        var muted = from p in people.Keys from t in model.Topics where model.IsOpen(t, p, at) && model.IsSilent(p, t, at) select (p, t);
+        var muted = from p in people.Keys from t in model.Topics where NewsModel.IsOpen(t, p, at) && model.IsSilent(p, t, at) select (p, t);
         var (who, topic) = muted.Any() ? muted.First() : AnyReader(at);
         var level = Toggle(at, who, topic) ? "mute" : "follow";
         return s.SendAsync(who, $"PUT /api/v1/topics/{topic.Id}/attention", ("level", level));
@@ -156,12 +156,13 @@ internal sealed class NewsActions(Scene s, NewsModel model, MailingSides boards,
     private (Person Who, NewsTopic Topic) AnyReader(Moment at, Func<NewsTopic, bool>? where = null)
     {
         // Posts and marks must meet in one topic, so only the latest ones are used.
-        var open = model.Topics.Where(t => model.IsOpen(t, t.Starter, at) && where?.Invoke(t) != false);
+        var open = model.Topics.Where(t => NewsModel.IsOpen(t, t.Starter, at) && where?.Invoke(t) != false);
         var topic = s.OneOf<NewsTopic>([.. open.TakeLast(3)]);
-        return (s.User(p => model.IsOpen(topic, p, at)), topic);
+        return (s.User(p => NewsModel.IsOpen(topic, p, at)), topic);
     }
 
-    private List<NewsPost> Shown(Moment at, Person who, NewsTopic topic) => model.PostsIn(topic).FindAll(p => model.IsShown(p, who, at));
+    private List<NewsPost> Shown(Moment at, Person who, NewsTopic topic) =>
+        model.PostsIn(topic).FindAll(p => NewsModel.IsShown(p, who, at));
 
     /// <summary>A reply by the API marks all earlier posts as read, and one by the form marks none.</summary>
     private async Task WriteAsync(Moment at, Person who, NewsTopic topic, bool isHeld)

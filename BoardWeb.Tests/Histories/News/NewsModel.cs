@@ -97,10 +97,11 @@ internal sealed class NewsModel
 
     public List<NewsPost> PostsIn(NewsTopic topic) => Posts.FindAll(post => post.Topic == topic);
 
-    public bool IsOpen(NewsTopic topic, Person reader, Moment at) =>
+    public static bool IsOpen(NewsTopic topic, Person reader, Moment at) =>
         !topic.IsClosed && topic.Opening.IsThere(at) && (!topic.IsPrivate || topic.Concerns(reader));
 
-    public bool IsShown(NewsPost post, Person reader, Moment at) => IsOpen(post.Topic, reader, at) && post.IsThere(at) && !post.IsDeleted;
+    public static bool IsShown(NewsPost post, Person reader, Moment at) =>
+        IsOpen(post.Topic, reader, at) && post.IsThere(at) && !post.IsDeleted;
 
     /// <param name="subject">A muted topic, a blocked person, or <see cref="Emails"/>.</param>
     public void Choose(Moment at, Person reader, object subject, bool isSilent) => _choices.Add((at, reader, subject, isSilent));

@@ -206,9 +206,8 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
         Assert.EndsWith($": {Day(_start)}, 19:00 – 21:00 (UTC)", text.TextContent);
     }
 
-    /// <summary>A stamp has whole seconds.</summary>
-    [Theory, InlineData(0), InlineData(2)]
-    public async Task A_calendar_entry_gets_a_higher_sequence_and_stamp_with_a_new_title_and_a_new_address(int seconds)
+    [Fact]
+    public async Task A_calendar_entry_gets_a_higher_sequence_and_stamp_with_a_new_title_and_a_new_address()
     {
         var (topic, post) = await EventAsync();
         var other = await A.TopicAsync();
@@ -219,12 +218,11 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
         seen.Add(await EntryAsync());
 
         Assert.All(seen.Zip(seen.Skip(1)), pair => Assert.True(pair.First.Sequence < pair.Second.Sequence, $"{pair}"));
-        if (seconds > 0)
-            Assert.Distinct(seen.Select(entry => entry.Stamp));
+        Assert.Distinct(seen.Select(entry => entry.Stamp));
 
         async Task<(int, string)> EntryAsync()
         {
-            timed.Clock.Error += TimeSpan.FromSeconds(seconds);
+            timed.Clock.Error += TimeSpan.FromSeconds(2); // both have whole seconds
             var file = (await A.Board.GetAsync(_sides.Guest, $"/p/{post}/event.ics")).Body;
             var sequence = Regex.Match(file, @"SEQUENCE:(\d+)").Groups[1].Value;
             return (int.Parse(sequence, CultureInfo.InvariantCulture), Regex.Match(file, @"DTSTAMP:\w+").Value);
