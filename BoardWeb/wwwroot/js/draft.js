@@ -254,7 +254,7 @@ export function keepDraft({ form, text, title, about, more, key, read, first, ow
   document.addEventListener('visibilitychange', () => { if (document.hidden && timer) save(true); });
   document.addEventListener('visibilitychange', () => document.hidden || askWhetherPosted());
   addEventListener('focus', askWhetherPosted);
-  addEventListener('storage', event => event.key === key && !event.newValue && askWhetherPosted());
+  window.addEventListener('storage', event => event.key === key && !event.newValue && askWhetherPosted());
   // The form can come from another page, with the date of its draft in UTC.
   void board.then(loaded => loaded.localTimes(form));
   if (form.matches('.reply')) addDiscarding(form, text, discardWord, discard);
