@@ -660,6 +660,7 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
                 "scheme" => ["dark"],
                 "words" => ["another-title"],
                 "verb" => ["checksum"],
+                "part" => ["runbook"],
                 "node" => ["n1"],
                 "key" or "ride" or "collection" => ["nothing"], // GalleryTests, RideTests and DocumentTests have private ones
                 _ => throw new InvalidOperationException($"Add a value for the route parameter '{parameter}'."),

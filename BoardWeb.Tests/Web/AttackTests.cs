@@ -501,6 +501,7 @@ public sealed class AttackTests(MariaDbStage mariaDb, MySqlStage mysql)
             route
                 .Replace("{slug}", "general", StringComparison.Ordinal)
                 .Replace("{code}", "code", StringComparison.Ordinal)
+                .Replace("{part}/{name}", "runbook/clock", StringComparison.Ordinal)
                 .Replace("{name}", "tag", StringComparison.Ordinal)
                 .Replace("{key}", "key", StringComparison.Ordinal)
                 .Replace("{ride}", "ride", StringComparison.Ordinal)
