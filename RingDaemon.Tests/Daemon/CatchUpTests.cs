@@ -41,6 +41,33 @@ public sealed class CatchUpTests
         Assert.Equal((done, damage), (result!.Done, result.Damage?.Kind));
     }
 
+    /// <summary>The node is at 5, and its gaps end at 8. n1 is at <paramref name="has"/>, or does not answer if that is 0. n3 is at
+    /// 5.</summary>
+    [Theory]
+    [InlineData("n1", 0, "", null)]
+    [InlineData("n1 n3", 0, "", null)]
+    [InlineData("n1", 0, "n1", null)]
+    [InlineData("n1", 8, "n1", null)]
+    [InlineData("n1 n3~", 8, "n1", null)]
+    [InlineData("n1", 5, "n1", DamageKind.LogsPurged)]
+    [InlineData("n1 n3", 8, "n1", DamageKind.LogsPurged)]
+    [InlineData("n1~", 8, "", DamageKind.LogsPurged)]
+    [InlineData("n1~", 0, "", DamageKind.LogsPurged)]
+    public async Task A_node_waits_while_a_serving_member_may_still_send_its_gaps(string others, int has, string apart, DamageKind? damage)
+    {
+        using var peers = new Peers(facts => new Source { Last = facts.Name == "n1" ? has : 5 });
+        var catchUp = new CatchUp(new FakeServer { Position = UpTo(5) }, peers);
+        var result = await catchUp.LookAsync(
+            Members.View(others).Members,
+            "n1",
+            "9",
+            UpTo(8),
+            [apart],
+            TestContext.Current.CancellationToken
+        );
+        Assert.Equal((false, damage), (result!.Done, result.Damage?.Kind));
+    }
+
     /// <summary>Between two comparisons, n1 writes so many transactions, and the node applies at most so many.</summary>
     /// <returns>What the node lacks when the comparison says that it is done.</returns>
     private static async Task<long> LackingAtEndAsync(int written, int applied)
@@ -69,10 +96,15 @@ public sealed class CatchUpTests
 
     private sealed class Source : IPeerServer
     {
+        /// <summary>0 if it does not answer.</summary>
         public long Last { get; set; }
 
         public Task<PeerPosition> PositionAsync(TimeSpan deadline, CancellationToken cancel = default) =>
-            Task.FromResult(new PeerPosition(UpTo(Last), GtidSet.Empty(Engine.MariaDB), new(Engine.MariaDB, "MariaDB 10.11.19", 1, "1")));
+            Last == 0
+                ? throw new DatabaseUnavailableException("no answer")
+                : Task.FromResult(
+                    new PeerPosition(UpTo(Last), GtidSet.Empty(Engine.MariaDB), new(Engine.MariaDB, "MariaDB 10.11.19", 1, "1"))
+                );
 
         public Task<(LinkFinding Finding, GtidSet? Executed)> ProbeAsync(TimeSpan deadline, CancellationToken cancel = default) =>
             throw new NotSupportedException();

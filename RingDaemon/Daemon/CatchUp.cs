@@ -76,11 +76,14 @@ public class CatchUp(IReplicationServer server, Peers peers)
             );
         }
         gaps ??= GtidSet.Empty(own.Engine);
-        bool Serves(Member member) => member.Facts.Phase is Phase.Serving or Phase.Leaving && !apart.Contains(member.Name);
+        bool Serves(Member member) => IsServing(member) && !apart.Contains(member.Name);
         var serves = answered.Where(a => Serves(a.Member)).ToArray();
         var latest = Union(serves.Select(a => a.Position.Executed));
+        var serving = asked.Where(a => IsServing(a.Member)).ToArray();
+        var senders = serving.Any(a => Serves(a.Member)) ? serving.Where(a => Serves(a.Member)).ToArray() : serving;
         // Without these transactions, the copied rows would stay on this server only. Another resync passes them on.
-        if (gaps.Except(own).Except(latest) is { IsEmpty: false } gone)
+        // A sender that did not answer may have all of them.
+        if (gaps.Except(own).Except(Union(senders.Select(a => a.Position?.Executed ?? gaps))) is { IsEmpty: false } gone)
         {
             var why = $"this server received the rows of {gone.Count} transactions ({gone}), but no serving member has these transactions";
             return new(false, new(DamageKind.LogsPurged, why), gone.Count, written);
@@ -126,6 +129,8 @@ public class CatchUp(IReplicationServer server, Peers peers)
             )
             : new(false, null, missing, written, sent);
     }
+
+    private static bool IsServing(Member member) => member.Facts.Phase is Phase.Serving or Phase.Leaving;
 
     private async Task<PeerPosition?> AskAsync(Member member, CancellationToken cancel)
     {
