@@ -339,6 +339,28 @@ public class RingSimulationTests
             + "at 22.653 maintain n1 for 3.967; at 23.572 freeze-node n2 for 1.867; at 26.185 delete-rows n2 of 3; "
             + "at 28.229 delete-rows n1 of 4; at 30.338 drop-large n2 for 7.574; at 31.790 reset-log n2"
     )]
+    // Two nodes each kept their own time, because the ages of these times differed by about 2 s.
+    [InlineData(
+        "seed 752379249; nodes 2; engine MySQL; latency 0.003; loss 0.2; duplicates 0; uneven-links yes; zones 3; skew 0.000; "
+            + "lasts 32.000; post-every 0.200; acknowledge All; minority Writable; second-source yes; at 3.120 recover n1; "
+            + "at 4.233 drop-large-one-way n2 n1 for 4.533; at 5.097 cut-before n2 for 3.399; "
+            + "at 5.499 advance-clocks n1 for 19.657 of 19; at 6.196 slow-apply n1 for 5.856; at 8.663 flap-server n2 of 4; "
+            + "at 9.175 reset-log n2; at 9.409 share-identity n1 n2; at 10.856 rejoin n2; at 11.222 advance-clock n2 for 7.442 of 8; "
+            + "at 12.178 share-identity n1 n2; at 15.033 share-identity n2 n1; at 17.855 cut n2 n1 for 3.039; "
+            + "at 19.152 maintain n2 for 2.431; at 20.771 join n1; at 21.335 leave n2; at 21.625 step-clock n2 of 19; "
+            + "at 22.197 drop-large n1 for 8.550; at 23.383 power-loss n1 for 1.836; at 25.056 slow-disk n2 for 6.529; "
+            + "at 25.514 cut-before n1 for 3.474; at 27.551 flap-daemon n1 of 6; at 29.714 step-clock n1 of 16"
+    )]
+    [InlineData(
+        "seed 752371245; nodes 3; engine MariaDB; latency 0.017; loss 0.01; duplicates 0.01; uneven-links no; zones 2; "
+            + "skew 3600.000; lasts 32.000; post-every 0.200; acknowledge All; minority Writable; second-source yes; "
+            + "at 3.987 step-clock n2 of 31; at 6.416 join n1; at 6.565 purge-logs n3; at 8.142 flap-daemon n2 of 1; "
+            + "at 10.285 recover n1; at 10.938 delete-rows n1 of 1; at 12.360 cut-one-way n1 n3 for 0.271; "
+            + "at 12.787 freeze-node n3 for 4.951; at 13.003 freeze-server n1 for 2.450; at 13.539 leave n2; at 14.614 leave n3; "
+            + "at 16.997 purge-logs n1; at 17.541 share-identity n2 n3; at 18.641 power-loss n2 for 2.499; at 19.420 purge-logs n1; "
+            + "at 21.179 step-clock n2 of 55; at 21.859 purge-logs n1; at 24.248 freeze-node n1 for 4.527; "
+            + "at 25.075 power-loss n3 for 1.260; at 25.262 cut n1 n3 for 4.073; at 27.392 lose-machine n2; at 30.340 cut n3 n2 for 4.242"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 

@@ -107,8 +107,11 @@ public sealed class ClockCheck(
     private async Task<bool> CompareAsync(CancellationToken cancel)
     {
         var urls = OtherDaemons();
+        var asked = Now;
         var answers = await Task.WhenAll(urls.Select(url => ReadAsync(url, cancel)));
-        ClockReading[] others = [.. answers.OfType<ClockReading>().Where(c => c.Name != settings.Name).DistinctBy(c => c.Name)];
+        // The members' times have aged while this node waited. If two nodes each took the other's for younger, both could keep their own.
+        var aged = answers.OfType<ClockReading>().Select(c => c with { Steady = c.Steady + (Now - asked) });
+        ClockReading[] others = [.. aged.Where(c => c.Name != settings.Name).DistinctBy(c => c.Name)];
         var by = _judge.Judge(Now, clock.Error, others, hasMembers: urls.Length > 0);
         // Members adopt a new time at different moments, so gossip accepts the times of all of them.
         clock.Expect([TimeSpan.Zero, .. others.SelectMany(c => new[] { c.Used, c.Machine })]);
