@@ -55,7 +55,7 @@ internal sealed class DaemonProcess : SynchronizationContext
         var work = new ServerActions(
             _own,
             peers,
-            new PlantedCatchUp(server, peers, plant, _time),
+            new PlantedCatchUp(server, peers, plant, _time, apart => ring.Checks.Compared(daemon, apart)),
             new SourceSwitch(server, peers, account, tls: false, daemon, new DecisionCounts(), _time),
             new Resync(server, actions, daemon.State.Resync, daemon, _time),
             _departure,

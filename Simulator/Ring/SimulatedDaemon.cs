@@ -156,13 +156,10 @@ internal sealed class SimulatedDaemon : IAudit
     public void Says(Phase phase)
     {
         // A node that leaves has the same data as before.
-        if (phase != Phase.Leaving && _serving != (phase == Phase.Serving))
-        {
-            _serving = !_serving;
-            _ring.Checks.Serves(this, _serving);
-        }
-        if (phase == Phase.Joining)
-            _ring.Checks.CatchesUp(this);
+        if (phase == Phase.Leaving || _serving == (phase == Phase.Serving))
+            return;
+        _serving = !_serving;
+        _ring.Checks.Serves(this, _serving);
     }
 
     // ---- requests of operators, boards and other daemons ----

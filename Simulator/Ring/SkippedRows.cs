@@ -21,7 +21,10 @@ internal sealed class SkippedRows
     {
         if (!donor.IsReset)
             return;
-        foreach (var row in disks.Where(disk => !disk.IsFresh).SelectMany(disk => donor.Rows.Except(disk.Rows)))
+        ServerDisk[] filled = [.. disks.Where(disk => !disk.IsFresh)];
+        // Replication still brings the rows that another log has.
+        var logged = filled.Where(disk => !disk.IsReset).SelectMany(disk => disk.Log).Select(t => t.Row);
+        foreach (var row in filled.SelectMany(disk => donor.Rows.Except(disk.Rows)).Except(logged))
             _rows.Add(row);
     }
 
@@ -33,9 +36,10 @@ internal sealed class SkippedRows
             _written.Add(transaction);
             return;
         }
-        if (!server.Replica.HasReadResetLog && !server.Second.HasReadResetLog)
+        if ((server.Replica.ResetDiskOf(transaction) ?? server.Second.ResetDiskOf(transaction)) is not { } reset)
             return;
-        foreach (var skipped in _written.Where(t => !t.Deletes && server.Disk.Knows(t) && !server.Disk.Rows.Contains(t.Row)))
+        var lacking = _written.Where(t => !t.Deletes && reset.Rows.Contains(t.Row) && !server.Disk.Rows.Contains(t.Row));
+        foreach (var skipped in lacking.Where(t => server.Disk.Knows(t)))
         {
             _rows.Add(skipped.Row);
             // The servers that have the earlier transaction with this GTID skip the new one.

@@ -31,6 +31,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(500); // MASTER_HEARTBEAT_PERIOD=0.5
 
     private readonly Queue<Transaction> _relay = [];
+    private readonly Dictionary<Transaction, ServerDisk> _fromResetLogs = [];
     private readonly List<Action> _drained = [];
     private bool _receiving;
     private bool _applying;
@@ -60,9 +61,6 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
 
     /// <summary>Where it is pointed; kept over a restart.</summary>
     public SimulatedServer? Source { get; private set; }
-
-    /// <summary>Its present source has sent it something from a log that was reset.</summary>
-    public bool HasReadResetLog { get; private set; }
 
     public bool Running => _receiving && _connected && _applying;
 
@@ -101,6 +99,9 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
 
     private TimeSpan NetTimeout => TimeSpan.FromSeconds(own.Identity.Engine == Engine.MariaDB ? 4 : 8);
 
+    /// <summary>The disk whose reset log it has read this transaction from; null if it came from another log.</summary>
+    public ServerDisk? ResetDiskOf(in Transaction transaction) => _fromResetLogs.GetValueOrDefault(transaction);
+
     // ---- statements ----
 
     /// <summary>STOP REPLICA IO_THREAD.</summary>
@@ -124,7 +125,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
     {
         _relay.Clear();
         _lastReceived = null;
-        HasReadResetLog = false;
+        _fromResetLogs.Clear();
         (Source, _error, _failed) = (source, null, false);
         if (!IsSecond)
             own.Pointed?.Invoke(source);
@@ -147,7 +148,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
         StopApplier();
         _relay.Clear();
         _lastReceived = null;
-        HasReadResetLog = false;
+        _fromResetLogs.Clear();
         (Source, _error, _failed) = (null, null, false);
     }
 
@@ -299,7 +300,10 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
             _stuck = next.IsLarge && world.DropsLarge(source.Name, own.Name);
             if (_stuck)
                 return;
-            HasReadResetLog |= source.Disk.IsReset;
+            if (source.Disk.IsReset)
+                _fromResetLogs[next] = source.Disk;
+            else
+                _fromResetLogs.Remove(next);
             var (link, flight, at) = (_link, _flight, _cursor);
             var arrival = world.Now + world.Latency(source.Name, own.Name);
             _lastArrival = arrival > _lastArrival ? arrival : _lastArrival; // TCP keeps the order

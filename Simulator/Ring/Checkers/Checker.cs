@@ -39,8 +39,8 @@ internal abstract class Checker(string rule)
     /// <summary>A node has started or stopped serving.</summary>
     public virtual void Serves(SimulatedDaemon daemon, bool serving) { }
 
-    /// <summary>A daemon that is catching up has made a decision.</summary>
-    public virtual void CatchesUp(SimulatedDaemon daemon) { }
+    /// <summary>A daemon has compared its position with the members, while broken links kept these out of its ring.</summary>
+    public virtual void Compared(SimulatedDaemon daemon, IReadOnlyCollection<string> apart) { }
 
     /// <summary>The server of a running daemon was started.</summary>
     public virtual void ServerStarted(SimulatedDaemon daemon) { }

@@ -63,7 +63,7 @@ internal sealed class Checks
 
     public void Serves(SimulatedDaemon daemon, bool serving) => Tell(c => c.Serves(daemon, serving));
 
-    public void CatchesUp(SimulatedDaemon daemon) => Tell(c => c.CatchesUp(daemon));
+    public void Compared(SimulatedDaemon daemon, IReadOnlyCollection<string> apart) => Tell(c => c.Compared(daemon, apart));
 
     public void ServerStarted(SimulatedDaemon daemon) => Tell(c => c.ServerStarted(daemon));
 

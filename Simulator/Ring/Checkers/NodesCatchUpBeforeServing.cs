@@ -6,13 +6,15 @@ namespace Connect.Simulator.Ring;
 
 /// <summary>
 /// A node that begins to serve must have everything that each serving node had when it began to catch up. Only nodes count that it knew to
-/// be serving and could reach all the time. A node that broken links keep out of its ring does not count, because no other node of that
-/// ring gets its posts either.
+/// be serving and could reach all the time. A node that broken links keep out of its ring at its last comparison does not count, because
+/// no other node of that ring gets its posts either.
 /// </summary>
 internal sealed class NodesCatchUpBeforeServing(SimulatedRing ring) : Checker("served-too-early")
 {
     private readonly Dictionary<string, Dictionary<SimulatedDaemon, RowSet>> _goals = new(StringComparer.Ordinal);
     private readonly HashSet<string> _serving = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IReadOnlyCollection<string>> _apart = new(StringComparer.Ordinal);
+    private readonly Dictionary<int, Transaction> _inserts = [];
 
     /// <summary>The origins of servers whose binary logs were reset. Until their resync, GTIDs do not show what they have.</summary>
     private readonly HashSet<string> _reset = new(StringComparer.Ordinal);
@@ -32,11 +34,10 @@ internal sealed class NodesCatchUpBeforeServing(SimulatedRing ring) : Checker("s
             _goals[daemon.Name] = Goal(daemon);
     }
 
-    public override void CatchesUp(SimulatedDaemon daemon)
-    {
-        foreach (var apart in daemon.Report.Plan.Apart)
-            _goals.GetValueOrDefault(daemon.Name)?.Remove(ring[apart]);
-    }
+    public override void Compared(SimulatedDaemon daemon, IReadOnlyCollection<string> apart) => _apart[daemon.Name] = apart;
+
+    public override void Committed(SimulatedServer server, in Transaction transaction, bool isNew) =>
+        _inserts.TryAdd(transaction.Row, transaction);
 
     public override void Serves(SimulatedDaemon daemon, bool serving)
     {
@@ -52,9 +53,10 @@ internal sealed class NodesCatchUpBeforeServing(SimulatedRing ring) : Checker("s
         ForgetUnreachable();
         if (!_goals.Remove(daemon.Name, out var goal))
             return;
-        foreach (var (other, rows) in goal)
+        var apart = _apart.GetValueOrDefault(daemon.Name) ?? [];
+        foreach (var (other, rows) in goal.Where(g => !apart.Contains(g.Key.Name)))
         {
-            int[] lacking = [.. rows.Except(daemon.Server.Disk.Rows).Where(row => IsDemanded(row, other))];
+            int[] lacking = [.. rows.Except(daemon.Server.Disk.Rows).Where(row => IsDemanded(row, daemon.Server.Disk, other.Server.Disk))];
             if (!_reset.Contains(other.Server.Identity.Origin) && Sees(daemon, other) && lacking.Length > 0)
                 Violated(
                     $"{daemon.Name} serves, and lacks the posts {string.Join(", ", lacking.Take(5))}, "
@@ -66,10 +68,13 @@ internal sealed class NodesCatchUpBeforeServing(SimulatedRing ring) : Checker("s
 
     /// <summary>Replication cannot bring a row that was skipped in a reset log, or that the other node has only from a repair. The nodes
     /// that serve get it only from their next comparison too.</summary>
-    private bool IsDemanded(int row, SimulatedDaemon other) =>
+    private bool IsDemanded(int row, ServerDisk own, ServerDisk other) =>
         !ring.Deleted.Contains(row)
         && !ring.Skipped.Contains(row)
-        && (!ring.CopiedByRepair.Contains(row) || other.Server.Disk.Log.Any(t => t.Row == row));
+        && (!ring.CopiedByRepair.Contains(row) || other.Log.Any(t => t.Row == row) || IsBehind(own, other, _inserts[row]));
+
+    /// <summary>A GTID that both know says nothing about the row: servers with one identity use it for two transactions.</summary>
+    private static bool IsBehind(ServerDisk own, ServerDisk other, Transaction insert) => other.Knows(insert) && !own.Knows(insert);
 
     private Dictionary<SimulatedDaemon, RowSet> Goal(SimulatedDaemon daemon) =>
         ring

@@ -6,7 +6,14 @@ using Connect.RingDaemon.Replication;
 namespace Connect.Simulator.Ring;
 
 /// <summary>The production comparison with the planted bugs.</summary>
-internal sealed class PlantedCatchUp(IReplicationServer server, Peers peers, PlantedBug plant, TimeProvider time) : CatchUp(server, peers)
+/// <param name="compared">Gets the members that were apart, after each comparison that has a result.</param>
+internal sealed class PlantedCatchUp(
+    IReplicationServer server,
+    Peers peers,
+    PlantedBug plant,
+    TimeProvider time,
+    Action<IReadOnlyCollection<string>> compared
+) : CatchUp(server, peers)
 {
     private static readonly TimeSpan QuestionTakes = TimeSpan.FromMilliseconds(50);
 
@@ -19,9 +26,14 @@ internal sealed class PlantedCatchUp(IReplicationServer server, Peers peers, Pla
         CancellationToken cancel
     )
     {
-        if (!plant.ServesAtOnce)
-            return await base.LookAsync([.. others.Select(plant.Trusts)], source, origin, gaps, apart, cancel);
-        await Task.Delay(QuestionTakes, time, cancel);
-        return new(true, null, 0, 0);
+        if (plant.ServesAtOnce)
+        {
+            await Task.Delay(QuestionTakes, time, cancel);
+            return new(true, null, 0, 0);
+        }
+        var result = await base.LookAsync([.. others.Select(plant.Trusts)], source, origin, gaps, apart, cancel);
+        if (result is not null)
+            compared(apart);
+        return result;
     }
 }
