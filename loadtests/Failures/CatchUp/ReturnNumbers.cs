@@ -27,14 +27,14 @@ internal sealed record RingReturns(string Name, IReadOnlyList<NodeReturn> Return
     }
 }
 
-/// <summary>The returns in a ring of this checkout with a second source, beside those in a ring of a release without one.</summary>
+/// <summary>The returns in a ring of this checkout, beside those in a ring of a release.</summary>
 internal sealed record ReturnNumbers(int Missed, RingReturns Checkout, RingReturns Release)
 {
-    private (ReturnKind Kind, string Words, double Limit)[] Kinds =>
+    private (ReturnKind Kind, string Words)[] Kinds =>
         [
-            (ReturnKind.Server, "a kill of the database server alone", 0.6),
-            (ReturnKind.ShortAbsence, "a short absence", 1.1),
-            (ReturnKind.LongAbsence, $"{Missed:#,0} missed posts", 1.1),
+            (ReturnKind.Server, "a kill of the database server alone"),
+            (ReturnKind.ShortAbsence, "a short absence"),
+            (ReturnKind.LongAbsence, $"{Missed:#,0} missed posts"),
         ];
 
     public IEnumerable<Verdict> Verdicts() =>
@@ -42,7 +42,7 @@ internal sealed record ReturnNumbers(int Missed, RingReturns Checkout, RingRetur
             new("the longest wait for a post while a node returns, s", 1, Checkout.LongestWait),
             .. Kinds.Select(k => new Verdict(
                 $"until traffic after {k.Words}, as a multiple of the release",
-                k.Limit,
+                1.1,
                 Checkout.Traffic(k.Kind) / Release.Traffic(k.Kind)
             )),
             .. LedgerVerdict.Targets(Checkout.Ledger),
