@@ -45,11 +45,11 @@ public sealed class CatchUpTests
     /// 5.</summary>
     [Theory]
     [InlineData("n1", 0, "", null)]
-    [InlineData("n1 n3", 0, "", null)]
     [InlineData("n1", 0, "n1", null)]
     [InlineData("n1", 8, "n1", null)]
     [InlineData("n1 n3~", 8, "n1", null)]
     [InlineData("n1", 5, "n1", DamageKind.LogsPurged)]
+    [InlineData("n1 n3", 0, "", DamageKind.LogsPurged)]
     [InlineData("n1 n3", 8, "n1", DamageKind.LogsPurged)]
     [InlineData("n1~", 8, "", DamageKind.LogsPurged)]
     [InlineData("n1~", 0, "", DamageKind.LogsPurged)]

@@ -79,11 +79,10 @@ public class CatchUp(IReplicationServer server, Peers peers)
         bool Serves(Member member) => IsServing(member) && !apart.Contains(member.Name);
         var serves = answered.Where(a => Serves(a.Member)).ToArray();
         var latest = Union(serves.Select(a => a.Position.Executed));
-        var serving = asked.Where(a => IsServing(a.Member)).ToArray();
-        var senders = serving.Any(a => Serves(a.Member)) ? serving.Where(a => Serves(a.Member)).ToArray() : serving;
+        // The ring brings what a silent member has to those that answer. If none does, the silent one may have all gaps.
+        var held = serves.Length > 0 ? latest : Union(asked.Where(a => IsServing(a.Member)).Select(a => a.Position?.Executed ?? gaps));
         // Without these transactions, the copied rows would stay on this server only. Another resync passes them on.
-        // A sender that did not answer may have all of them.
-        if (gaps.Except(own).Except(Union(senders.Select(a => a.Position?.Executed ?? gaps))) is { IsEmpty: false } gone)
+        if (gaps.Except(own).Except(held) is { IsEmpty: false } gone)
         {
             var why = $"this server received the rows of {gone.Count} transactions ({gone}), but no serving member has these transactions";
             return new(false, new(DamageKind.LogsPurged, why), gone.Count, written);
@@ -110,7 +109,7 @@ public class CatchUp(IReplicationServer server, Peers peers)
         var missing = goal.Except(own).Count;
         if (missing == 0)
             return new(true, null, 0, written);
-        GtidSet Union(IEnumerable<GtidSet> sets) => sets.Aggregate(GtidSet.Empty(own.Engine), (all, held) => all.Union(held));
+        GtidSet Union(IEnumerable<GtidSet> sets) => sets.Aggregate(GtidSet.Empty(own.Engine), (all, set) => all.Union(set));
         GtidSet GoalOf((Member Member, PeerPosition Position) a) => _goals[(a.Member.Name, a.Position.Identity.Origin)];
         bool HoldsSome(PeerPosition member) => !goal.Except(own).Except(goal.Except(member.Executed)).IsEmpty;
         var sent = answered.Any(a => a.Member.Name == source && HoldsSome(a.Position));
