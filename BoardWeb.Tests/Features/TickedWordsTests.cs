@@ -94,7 +94,10 @@ public sealed class TickedWordsTests(MariaDbStage ring) : IAsyncLifetime
         await _ada.CallAsync($"PUT accounts/{_cem.Id}/removal", new { reason = "spam" });
         await SettleAsync();
         Assert.Equal("- [ ] jam", await TextAsync(_ann, _post));
-        Assert.Equal(3, (await _ann.ListAsync($"posts/{_post}/revisions", "body")).Count(text => text.Contains("jam")));
+        List<string> versions = [.. (await _ann.ListAsync($"posts/{_post}/revisions", "body")).Where(text => text.Contains("jam"))];
+        // Both nodes may take the tick back at the same time, and then save the same text.
+        Assert.Equal(["- [ ] jam", "- [x] jam", "- [ ] jam"], versions.Where((text, at) => at == 0 || text != versions[at - 1]));
+        Assert.InRange(versions.Count, 3, 4);
     }
 
     [Fact]
