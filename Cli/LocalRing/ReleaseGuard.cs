@@ -15,9 +15,13 @@ internal static class ReleaseGuard
 {
     /// <summary>Only members that answer count, because all nodes can be stopped and then started with this release.</summary>
     /// <exception cref="SettingsException">This release must not start.</exception>
-    public static async Task RequireAsync(NodeSettings node, CancellationToken cancel)
+    public static async Task RequireAsync(NodeSettings node, CancellationToken cancel) => Require(node, await MembersAsync(node, cancel));
+
+    /// <param name="members">Those that run.</param>
+    /// <exception cref="SettingsException">This release must not start.</exception>
+    public static void Require(NodeSettings node, IReadOnlyList<UpgradeReport> members)
     {
-        if (Refusal(ReleaseVersion.Current, new NeededReleaseFile(node).Current, await MembersAsync(node, cancel)) is { } refusal)
+        if (Refusal(ReleaseVersion.Current, new NeededReleaseFile(node).Current, members) is { } refusal)
             throw new SettingsException($"{node.Name} was not started. {refusal}");
     }
 

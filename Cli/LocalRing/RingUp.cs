@@ -53,7 +53,11 @@ internal sealed class RingUp(UpOptions options, IRingProgress progress)
             existing = null;
         }
         if (existing is not null)
+        {
             RefuseContradiction(existing);
+            foreach (var node in existing.Nodes.Where(node => _folder.Node(node.Name).Release is null))
+                ReleaseGuard.Require(new() { Name = node.Name, StateFolder = _folder.Node(node.Name).State }, []);
+        }
         if (existing is null && options.Port > Ports.Highest)
             throw new LocalRingException(
                 $"--port must be {Ports.Lowest} to {Ports.Highest}. With a higher one, the database servers would get ports that this "

@@ -1,6 +1,9 @@
 using Connect.Cli.Local;
+using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Ring;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Daemon;
 
 namespace Connect.RingDaemon.Tests.Upgrades;
 
@@ -37,6 +40,19 @@ public sealed class ReleaseGuardTests
     [Fact]
     public void A_release_that_skips_a_series_is_refused() =>
         Assert.Contains("each series", ReleaseGuard.Refusal(Version, null, [Member("0.1.3173", Step)]), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_local_ring_that_has_finished_a_later_step_is_not_started()
+    {
+        using var temporary = new TemporaryFolder();
+        var folder = new RingFolder(temporary.Path);
+        (RingDescription.New(Engine.MariaDB, 8080, 2, "ring-a") with { Founded = true }).Save(folder);
+        new NeededReleaseFile(new() { StateFolder = folder.Node("n2").State }).Write(new("0.3.11", Step + 1));
+        var refusal = await Assert.ThrowsAsync<SettingsException>(() =>
+            LocalRing.UpAsync(new(folder.Path), new SilentProgress(), TestContext.Current.CancellationToken)
+        );
+        Assert.Matches("^n2 was not started.*Use 0.3.11 or a later release", refusal.Message);
+    }
 
     private static UpgradeReport Member(string version, int step) => new("n2", version, new(), null, null) { SchemaStep = step };
 }
