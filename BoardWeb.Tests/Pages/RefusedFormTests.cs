@@ -67,6 +67,19 @@ public sealed class RefusedFormTests(MariaDbStage ring)
     }
 
     [Fact]
+    public async Task Only_those_who_can_restore_a_deleted_post_are_told_to_do_so()
+    {
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        var (_, post) = await sam.TopicAsync("general", "Coffee");
+        var edit = new { body = "With milk" };
+        await mona.CallAsync($"DELETE posts/{post}");
+
+        Assert.Contains("only moderators can restore it", await sam.RefusedAsync(403, $"PUT posts/{post}", edit));
+        Assert.Contains("Restore it first", await mona.RefusedAsync(403, $"PUT posts/{post}", edit));
+    }
+
+    [Fact]
     public void Only_typed_words_are_shown_again()
     {
         using var services = new ServiceCollection().BuildServiceProvider();

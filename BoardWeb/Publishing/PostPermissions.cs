@@ -16,8 +16,10 @@ public static class PostPermissions
     {
         if (post.IsErased)
             return T["PostErasedForever"];
+        if (MayRestore(post, user))
+            return T["RestorePostFirst"];
         if (post.IsDeleted)
-            return post.IsMovedAway ? T["PostIsElsewhere"] : T["RestorePostFirst"];
+            return MayWithdraw(post, user) ? T["PostDeletedByStaff"] : WhyNotRespond(post);
         if (post.IsHeld && !post.IsForModerators)
             return T["HeldPostFixed"];
         return user.May(Right.EditPost, post) ? null : T["OnlyAuthorAndModerators"];
