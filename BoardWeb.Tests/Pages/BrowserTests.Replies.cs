@@ -157,6 +157,26 @@ public sealed partial class BrowserTests
     }
 
     [Fact]
+    public async Task The_reason_for_refusing_an_answer_to_an_event_is_below_its_buttons_on_a_phone()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        var (topic, post) = await ada.TopicAsync("general", "Late regatta");
+        await ada.CallAsync($"PUT posts/{post}/event", new { startsAt = DateTimeOffset.UtcNow.AddDays(400) });
+        await ring.StepAsync();
+        var page = await WriterAsync($"/t/{topic}", inMarkdown: true);
+        await using var browser = page.Context;
+        await page.SetViewportSizeAsync(390, 760);
+        await ada.CallAsync($"PATCH topics/{topic}", new { locked = true });
+
+        await page.Locator("[data-answer=going]").ClickAsync();
+
+        await Assertions.Expect(page.Locator("event-card .refusal")).ToContainTextAsync("locked");
+        const string IsBelow = "reason => reason.offsetTop > reason.previousElementSibling.offsetTop";
+        Assert.True(await page.Locator("event-card .refusal").EvaluateAsync<bool>(IsBelow));
+        await ada.CallAsync($"DELETE posts/{post}/event"); // other tests share the list of events
+    }
+
+    [Fact]
     public async Task The_reason_for_refusing_a_long_reply_is_in_view_on_a_phone()
     {
         var page = await WriterAsync($"/t/{await ring.TopicAsync()}", inMarkdown: true);
