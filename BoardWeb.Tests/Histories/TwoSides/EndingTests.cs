@@ -70,6 +70,26 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
     }
 
     [Fact]
+    public async Task A_notice_leads_to_the_list_of_events_while_its_reader_cannot_open_the_event()
+    {
+        var (_, post) = await EventAsync();
+        await A.CallAsync($"DELETE posts/{post}", who: _host);
+        Assert.Equal(["event-off"], KindsOf(await NewsAsync()));
+        Assert.Equal("/events", await AddressAsync());
+
+        await A.CallAsync($"POST posts/{post}/restore", who: _host);
+        await NewsAsync();
+        Assert.Equal($"/p/{post}/event", await AddressAsync());
+
+        async Task<string> AddressAsync()
+        {
+            var account = (await A.Board.Node.Service<AccountReader>().FindAsync(await IdAsync(_guest), default))!;
+            var unseen = await A.Board.Node.Service<CallbackReader>().UnseenAsync(account, Guid.Empty, default);
+            return Assert.Single(unseen.Where(each => each.Source.Notice is not null).Select(each => each.Source.Address).Distinct());
+        }
+    }
+
+    [Fact]
     public async Task An_answer_from_the_other_side_of_a_partition_is_told_of_the_deletion()
     {
         var (_, post) = await EventAsync(answers: false);

@@ -41,6 +41,7 @@ internal sealed class EventNoticeDetails(
             return item with
             {
                 Title = title ?? item.Title,
+                OtherAddress = title is null ? "/events" : null,
                 Subject = words.SubjectOf(item, title),
                 Details = words.Text,
                 TimesInText = words.TimesInText,

@@ -62,6 +62,7 @@ public sealed record Notification(
         this switch
         {
             { Kind: NotificationKind.Account } => AccountNotices.AddressOf(Decision!),
+            { OtherAddress: { } other } => other,
             { Notice: { } notice } => notice.AddressOf(Topic, Item!) + (Day is { } day ? $"?date={day:O}" : ""),
             _ => PostAddress,
         };
@@ -80,6 +81,9 @@ public sealed record Notification(
 
     /// <summary>What <see cref="INoticeDetails"/> shows instead of the text of the <see cref="Notice"/>.</summary>
     public string? Details { get; init; }
+
+    /// <summary>Where <see cref="INoticeDetails"/> leads a reader who cannot open the <see cref="Item"/>.</summary>
+    public string? OtherAddress { get; init; }
 
     /// <summary>The times that its <see cref="Details"/> name, in their order there.</summary>
     public IReadOnlyList<NoticeTime> TimesInText { get; init; } = [];
