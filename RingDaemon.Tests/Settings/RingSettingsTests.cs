@@ -272,6 +272,21 @@ public sealed class RingSettingsTests : IDisposable
         );
 
     [Fact]
+    public void A_change_counts_as_the_request_of_its_operator_in_the_audit_log()
+    {
+        ClusterKeys.Create(_folder.At("cluster.key"));
+        using var keys = new ClusterKeyFile(_folder.At("cluster.key"));
+        var audit = new FakeAudit();
+        var keeper = new RingSettingsKeeper(Load(""" "zone": "a" """), keys, audit);
+
+        keeper.Set(RingSettings.Backup, [new("elsewhere", "true")], "requested by alice@host");
+        Assert.Equal("alice@host", new AuditEntry(Now, "n1", "set backup", audit.Evidence, audit.Outcome).Operator);
+
+        keeper.Merge(Set(RingSettings.Empty, Mail, "n2"));
+        Assert.Equal("it was changed on n2", audit.Evidence);
+    }
+
+    [Fact]
     public void The_file_is_encrypted_follows_the_key_and_is_not_replaced_while_it_cannot_be_read()
     {
         var settings = Load(""" "zone": "a" """);

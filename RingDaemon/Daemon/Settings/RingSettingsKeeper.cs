@@ -38,7 +38,7 @@ public sealed class RingSettingsKeeper
     /// <inheritdoc cref="Set(string, IEnumerable{KeyValuePair{string, string}})"/>
     /// <param name="why">For the audit log.</param>
     public void Set(string group, IEnumerable<KeyValuePair<string, string>> values, string why) =>
-        Change(ring => ring.With(group, values, _settings.Name, _settings.Clock.GetUtcNow()), $", {why}");
+        Change(ring => ring.With(group, values, _settings.Name, _settings.Clock.GetUtcNow()), $"{why}; ");
 
     /// <summary>Takes the groups that are later than this node's.</summary>
     public void Merge(RingSettings other) => Change(ring => ring.Merge(other), "");
@@ -65,7 +65,7 @@ public sealed class RingSettingsKeeper
         }
     }
 
-    /// <param name="by">The end of the evidence in the audit log.</param>
+    /// <param name="by">The beginning of the evidence in the audit log, where the console looks for the operator.</param>
     private void Change(Func<RingSettings, RingSettings> change, string by)
     {
         lock (_gate)
@@ -76,7 +76,7 @@ public sealed class RingSettingsKeeper
             // Only servers are named, because other values can be secret.
             foreach (var (name, group) in _current.Groups.Where(g => g.Value.Stamp != before.Groups.GetValueOrDefault(g.Key)?.Stamp))
             {
-                var (verb, evidence) = (group.Values.IsEmpty ? "unset" : "set", $"it was changed on {group.Node}{by}");
+                var (verb, evidence) = (group.Values.IsEmpty ? "unset" : "set", $"{by}it was changed on {group.Node}");
                 var server = RingSettingsEdit.ServerOf(name, group.Values) is { Length: > 0 } known ? $" with {known}" : "";
                 if (name == OperatorCode.Group || RingSettingName.In(name).Any())
                     _audit.Add($"{verb} {name}", evidence, _fault ?? $"saved{server}");
