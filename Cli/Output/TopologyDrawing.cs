@@ -24,8 +24,8 @@ internal static class TopologyDrawing
             .OfType<NodeStatus>()
             .ToList();
         yield return report.Ring.Closed
-            ? $"{terminal.Good("closed")} ring of {Count(inRing.Count)}"
-            : $"{terminal.Bad("open")} ring of {Count(inRing.Count)}";
+            ? $"{terminal.Good("closed")} ring of {NodeCount.Text(inRing.Count)}"
+            : $"{terminal.Bad("open")} ring of {NodeCount.Text(inRing.Count)}";
         var width = report.Nodes.Select(n => n.Name.Length).DefaultIfEmpty(0).Max();
         for (var i = 0; i < inRing.Count; i++)
         {
@@ -80,6 +80,4 @@ internal static class TopologyDrawing
                     : ", " + terminal.Warn("no traffic")
             );
     }
-
-    private static string Count(int nodes) => nodes == 1 ? "1 node" : $"{nodes} nodes";
 }

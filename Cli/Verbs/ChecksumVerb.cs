@@ -120,7 +120,7 @@ internal static class ChecksumVerb
         var nodes = report.Tables.SelectMany(t => t.Digests.Keys).Distinct().Order(StringComparer.Ordinal).ToList();
         if (report.Equal)
             output.WriteLine(
-                $"{terminal.Good("equal")}: {nodes.Count} nodes, {report.Tables.Count} tables, "
+                $"{terminal.Good("equal")}: {NodeCount.Text(nodes.Count)}, {report.Tables.Count} tables, "
                     + $"{report.Tables.Sum(t => t.Rows.Values.DefaultIfEmpty().Max())} rows on each node"
             );
         else

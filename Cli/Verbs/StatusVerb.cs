@@ -64,7 +64,7 @@ internal static class StatusVerb
     internal static void Write(TextWriter output, Terminal terminal, RingReport report)
     {
         var wrong = report.Nodes.Count(n => n.State is NodeState.Suspect or NodeState.Unreachable);
-        var nodes = report.Nodes.Count == 1 ? "1 node" : $"{report.Nodes.Count} nodes";
+        var nodes = NodeCount.Text(report.Nodes.Count);
         var verdict = report.Healthy ? terminal.Good("healthy") : terminal.Bad("not healthy");
         WrappedText.Write(
             output,

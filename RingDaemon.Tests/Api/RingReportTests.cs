@@ -149,6 +149,10 @@ public sealed class ChecksumTextTests
         );
 
     [Fact]
+    public void One_node_is_named_in_the_singular() =>
+        Assert.StartsWith("equal: 1 node, ", Text(Compared(("n1", "ab", 3))), StringComparison.Ordinal);
+
+    [Fact]
     public void A_table_that_differs_and_a_node_that_is_silent_are_named() =>
         Assert.Equal(
             """
