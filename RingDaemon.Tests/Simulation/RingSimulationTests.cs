@@ -361,6 +361,12 @@ public class RingSimulationTests
             + "at 21.179 step-clock n2 of 55; at 21.859 purge-logs n1; at 24.248 freeze-node n1 for 4.527; "
             + "at 25.075 power-loss n3 for 1.260; at 25.262 cut n1 n3 for 4.073; at 27.392 lose-machine n2; at 30.340 cut n3 n2 for 4.242"
     )]
+    // One node is cut off at the moment when another one returns to the majority.
+    [InlineData(
+        "seed 514024724; nodes 5; engine MySQL; latency 0.011; loss 0; duplicates 0; uneven-links no; zones 2; skew 0.000; "
+            + "lasts 60.000; post-every 0.200; acknowledge One; minority ReadOnly; second-source yes; at 2.000 isolate n4 for 23.887; "
+            + "at 27.441 isolate n5 for 28.064; at 54.088 kill-server n2 for 0.496; at 55.505 isolate n1 for 33.971"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 

@@ -69,16 +69,20 @@ internal sealed class OnlyOneSideWrites : Checker
         if (!_watches)
             return;
         var groups = Groups();
+        HashSet<string> reunited = new(StringComparer.Ordinal);
         foreach (var one in groups.Keys)
         {
             foreach (var other in groups.Keys.Where(o => string.CompareOrdinal(one, o) < 0))
             {
-                if (groups[one] == groups[other])
-                    _apartSince.Remove((one, other));
-                else
+                if (groups[one] != groups[other])
                     _apartSince.TryAdd((one, other), _ring.World.Now);
+                else if (_apartSince.Remove((one, other)))
+                    reunited.UnionWith([one, other]);
             }
         }
+        // A side that has gained nodes can have the majority now. So it is a new partition, which the other side has yet to notice.
+        foreach (var pair in _apartSince.Keys.Where(p => reunited.Contains(p.Item1) || reunited.Contains(p.Item2)).ToArray())
+            _apartSince[pair] = _ring.World.Now;
     }
 
     /// <summary>Two nodes are in the same group if packets can get from one to the other, in any direction and through any other
