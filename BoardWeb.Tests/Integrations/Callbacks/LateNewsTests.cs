@@ -61,6 +61,26 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
     }
 
     [Fact]
+    public async Task An_email_counts_only_the_posts_that_it_has()
+    {
+        var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
+        var topic = await AskAsync(ann);
+        await WithoutSendingAsync(async () =>
+        {
+            await PostAsync(topic, "seen in the list", bob);
+            await SeeAsync(ann);
+            await PostAsync(topic, "first in a row", bob);
+            await PostAsync(topic, "second in a row", bob);
+        });
+
+        var mail = await stage.ReceivedAsync(ann, "second in a row");
+        Assert.Matches("(?s)2 new posts, the latest.*first in a row", mail.TextBody!);
+        Assert.DoesNotContain("seen in the list", mail.TextBody);
+        await PostAsync(topic, "all alone", bob);
+        Assert.DoesNotContain("new posts", (await stage.ReceivedAsync(ann, "all alone")).TextBody);
+    }
+
+    [Fact]
     public async Task A_message_is_sent_also_if_a_mention_follows_it()
     {
         var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());

@@ -177,10 +177,18 @@ public sealed class CallbackReader(
             return new(call.Topic, call.Post, null, isFirst, T["Callback.OnlyOnBoard"], T["Callback.ForModerators"], "", source.Address);
         var channel = await followed.ChannelAsync(topic.Channel, member, cancel);
         var all = call.Posts.Count > 1 ? await posts.FindAsync(call.Posts, member, cancel) : null;
+        List<(string Author, string Text)> bundled =
+        [
+            .. from id in call.Posts
+            let read = all?.GetValueOrDefault(id)
+            where read is { IsDeleted: false }
+            let byline = read.Editor is null ? read.Author : T["AuthorAndEditor", read.Author, read.Editor.By]
+            select (byline, WholePost.MarkdownOf(read, time.GetUtcNow())),
+        ];
         var what = source switch
         {
             _ when call.Author == LoggedCallback.OfList => T["PostMail.Wrote", post.Author, channel?.Title],
-            { Kind: NotificationKind.Topic, Posts: > 1 } => T["Callback.Messages", source.Text, post.Author],
+            _ when bundled.Count > 1 => T["Callback.Messages", T.Count("NewPosts", bundled.Count), post.Author],
             { Kind: NotificationKind.Topic, IsPrivate: false, IsOwnTopic: false } => T["Callback.Wrote", post.Author],
             { Kind: NotificationKind.Topic } => source.IsPrivate ? T["Callback.Message", post.Author] : T["Callback.Answer", post.Author],
             _ => source.Text,
@@ -197,14 +205,7 @@ public sealed class CallbackReader(
         )
         {
             List = channel is null ? null : (channel, post.Writer),
-            Posts =
-            [
-                .. from id in call.Posts
-                let read = all?.GetValueOrDefault(id)
-                where read is { IsDeleted: false }
-                let byline = read.Editor is null ? read.Author : T["AuthorAndEditor", read.Author, read.Editor.By]
-                select (byline, WholePost.MarkdownOf(read, time.GetUtcNow())),
-            ],
+            Posts = bundled,
         };
 
         // Each notice is a thread of its own.

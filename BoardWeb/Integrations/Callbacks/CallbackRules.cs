@@ -21,7 +21,7 @@ public static class CallbackRules
     {
         if (IsSettled(log.Where(l => l.Has(call.Post) || (call.IsMoved && MayHaveAuthor(l) && l.HasTimeOf(call.Post)))))
             return null;
-        // If the rows do not say whether a later message had this post, it was at least counted there.
+        // If the rows do not say whether a later message had this post, its link at least led there.
         if (call.IsFurtherMessage && log.Any(l => l.Topic == call.Topic && l.Post > call.Post && (l.Posts.Count == 0 || !call.IsBundled)))
             return null;
         DateTimeOffset?[] bounds =
