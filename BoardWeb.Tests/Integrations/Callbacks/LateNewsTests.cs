@@ -81,6 +81,17 @@ public sealed class LateNewsTests(CallbackStage stage) : IClassFixture<CallbackS
     }
 
     [Fact]
+    public async Task The_first_message_of_a_conversation_has_an_email_of_its_own()
+    {
+        var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
+        await WithoutSendingAsync(async () => await PostAsync(await WriteToAsync(ann, bob), "the next words", bob));
+
+        Assert.DoesNotContain("the next words", (await stage.ReceivedAsync(ann, "Hello")).TextBody);
+        await stage.ReceivedAsync(ann, "the next words");
+        Assert.Equal(2, stage.Sink.To(ann.Address).Count);
+    }
+
+    [Fact]
     public async Task A_message_is_sent_also_if_a_mention_follows_it()
     {
         var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
