@@ -71,6 +71,27 @@ public sealed class MovedReaderTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task The_last_post_that_a_follower_saw_in_the_list_is_not_new_after_a_split()
+    {
+        using var ann = await Reader.NewAsync(ring);
+        using var bob = await Reader.NewAsync(ring);
+        var source = await ann.OpenAsync("general");
+        // A part of the id of a copy is random.
+        for (var i = 0; i < 6; i++)
+        {
+            var body = new
+            {
+                posts = new[] { await bob.PostAsync(source, $"Seen {i}") },
+                title = $"Split {i}",
+                channel = "general",
+            };
+            await ann.SeeNotificationsAsync();
+            await Reader.AdminAsync(ring, $"POST topics/{source}/move", body);
+            Assert.Empty(await ann.NewsAsync());
+        }
+    }
+
+    [Fact]
     public async Task An_open_report_follows_its_post_and_a_closed_one_stays_closed()
     {
         using var ann = await Reader.NewAsync(ring);

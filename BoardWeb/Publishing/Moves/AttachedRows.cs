@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
@@ -132,9 +131,6 @@ internal sealed class AttachedRows
         object?[] values = [.. row.Values];
         foreach (var (column, id) in changed)
             values[row.Table.IndexOf(column)] = id;
-        // A lower id keeps a notification seen, also if it was the last one that its reader saw.
-        var lower = new byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32BigEndian(lower, (BinaryPrimitives.ReadUInt32BigEndian(Ids.Bytes(row.Id).AsSpan(8)) << 2) >> 3);
-        return new(Uuid7.WithTimeOf(row.Id, row.Table == CoreTables.Mention ? lower : []), row.Table, values);
+        return new(row.Table == CoreTables.Mention ? MoveRows.JustBelow(row.Id) : Uuid7.WithTimeOf(row.Id), row.Table, values);
     }
 }

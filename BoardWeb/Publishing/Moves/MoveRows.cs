@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
@@ -36,6 +37,15 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
     public bool TakesOnlyReturningReports { get; init; }
 
     public Guid Target { get; private set; } = to?.Id ?? Guid.Empty;
+
+    /// <summary>A lower id with the same time and counter. It keeps a notification seen, also if it was the last one that its reader saw.
+    /// </summary>
+    public static Guid JustBelow(Guid id)
+    {
+        var lower = new byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32BigEndian(lower, (BinaryPrimitives.ReadUInt32BigEndian(Ids.Bytes(id).AsSpan(8)) << 2) >> 3);
+        return Uuid7.WithTimeOf(id, lower);
+    }
 
     public Guid PlaceOf(PostView post) => _placed[post.Id];
 
@@ -146,7 +156,7 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
     private Guid IdOfCopy(PostView post)
     {
         if (!post.IsHeld || Uuid7.TimeOf(post.Id) > Uuid7.TimeOf(first))
-            return Uuid7.WithTimeOf(post.Id);
+            return JustBelow(post.Id);
         _postponed = Guid.CreateVersion7(Uuid7.TimeOf(_postponed ?? first).AddMilliseconds(1));
         return _postponed.Value;
     }
