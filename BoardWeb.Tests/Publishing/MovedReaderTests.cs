@@ -40,6 +40,40 @@ public sealed class MovedReaderTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Empty(await carl.NewsAsync());
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_move_makes_no_old_post_of_its_target_news_and_keeps_what_was_news(bool merges)
+    {
+        using var author = await Reader.NewAsync(ring);
+        using var mentioned = await Reader.NewAsync(ring);
+        using var behind = await Reader.NewAsync(ring);
+        using var informed = await Reader.NewAsync(ring);
+        using var ofChannel = await Reader.NewAsync(ring);
+        using var bob = await Reader.NewAsync(ring);
+        var channel = await Reader.ChannelAsync(ring);
+        await ofChannel.CallAsync($"PUT channels/{channel}/attention", new { level = "follow" });
+        var source = await author.OpenAsync("general");
+        foreach (var follower in new[] { mentioned, behind, informed, ofChannel })
+            await follower.CallAsync($"PUT topics/{source}/attention", new { level = "follow" });
+        var post = await bob.PostAsync(source, $"For @{mentioned.Name}");
+        foreach (var reader in new[] { author, ofChannel })
+            await reader.CallAsync($"PUT topics/{source}/read", new { upTo = post });
+        await informed.SeeNotificationsAsync();
+        var target = await bob.OpenAsync(channel, "Never opened");
+        await bob.PostAsync(target, "Never read");
+
+        await Reader.AdminAsync(ring, $"POST topics/{source}/move", new { posts = merges ? null : new[] { post }, to = target });
+
+        Assert.DoesNotContain(("topic", target), await author.NewsAsync());
+        Assert.NotNull(await author.FirstUnreadAsync(target));
+        Assert.Empty(await informed.NewsAsync());
+        Assert.Equal([("mention", target)], await mentioned.NewsAsync());
+        Assert.Equal([("topic", target)], await behind.NewsAsync());
+        Assert.Equal([("topic", target)], await ofChannel.NewsAsync());
+        var answer = await bob.PostAsync(target, "After the move");
+        Assert.Equal(("topic", target), (await author.NewsAsync())[0]);
+        Assert.Equal(answer, (Guid)(await author.ItemsAsync("notifications"))[0]["post"]!);
+    }
+
     [Fact]
     public async Task After_a_split_levels_marks_and_notifications_are_in_the_new_topic()
     {

@@ -100,6 +100,7 @@ internal static class NotificationEndpoints
             .AddSingleton<NotificationScopes>();
         services.AddSingleton<ParticipantHistory>().AddSingleton<Inbox>().AddSingleton<ModeratorMessages>();
         services.AddSingleton(Participants.Invitation).AddSingleton<MovedReaders>().AddSingleton<MovedReplies>();
+        services.AddSingleton<MovedFollowers>();
         services.AddWithJobs<HeaderWatch>();
         services.AddSingleton(new MarkDelay(TimeSpan.FromSeconds(1)));
         services.AddSingleton<MarkProgress>().AddSingleton<ReadMarks>().AddHostedService(p => p.GetRequiredService<ReadMarks>());

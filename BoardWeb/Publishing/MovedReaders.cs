@@ -24,6 +24,7 @@ public sealed class MovedReaders(
     TopicDirectory directory,
     ArrivedRows arrived,
     MarkProgress progress,
+    MovedFollowers followers,
     RowDates dates
 )
 {
@@ -50,7 +51,8 @@ public sealed class MovedReaders(
         for (var last = Guid.Empty; await database.ReadAsync(c => AccountsAfter(c, last), cancel) is [.., var end] some; last = Ids.Of(end))
         {
             var limits = await LimitsAsync(some, from.Id, cancel);
-            var (marks, levels) = await database.ReadAsync(c => (MarksOf(c, some, move, limits), LevelsOf(c, some, move)), cancel);
+            var (marks, choices) = await database.ReadAsync(c => (MarksOf(c, some, move, limits), ChoicesOf(c, some, move)), cancel);
+            var levels = await LevelsAsync(choices, marks.ToDictionary(m => m.Account, m => m.UpTo), move, cancel);
             if (marks.Count + levels.Count == 0)
                 continue;
             var subject = existing is null ? target : MovedMarks.SubjectOf(target);
@@ -148,9 +150,26 @@ public sealed class MovedReaders(
         directory.Posts.Published.Find(post.Id)
         ?? new(post.Id, post.Topic, post.StoredAuthor, IsLive: true, IsPublic: true) { Origin = post.Origin };
 
-    /// <summary>A new topic gets all choices. An existing one gets the followers who have made no choice about it. The rows keep their
-    /// time, from which posts count as new.</summary>
-    private static List<NewRow> LevelsOf(DbConnection connection, List<byte[]> accounts, Move move)
+    /// <summary>Posts count as new from the time of such a row.</summary>
+    /// <param name="read">From <see cref="MarksOf"/>.</param>
+    private async Task<List<NewRow>> LevelsAsync(List<Choice> choices, Dictionary<Guid, Guid> read, Move move, CancellationToken cancel)
+    {
+        var rows = new List<NewRow>();
+        foreach (var (account, chosen, level) in choices)
+        {
+            var id = Uuid7.WithTimeOf(chosen);
+            if (move.Existing is { } target)
+            {
+                var unread = move.Posts.Where(p => p.Place > read.GetValueOrDefault(account) && p.Post.AuthorId != account);
+                id = await followers.SinceAsync(account, id, target, [.. unread.Select(p => EntryOf(p.Post))], cancel);
+            }
+            rows.Add(new ImportedRow(id, CoreTables.Attention, [account, move.Target, level]));
+        }
+        return rows;
+    }
+
+    /// <summary>A new topic gets all choices. An existing one gets the followers who have made no choice about it.</summary>
+    private static List<Choice> ChoicesOf(DbConnection connection, List<byte[]> accounts, Move move)
     {
         var rows = connection
             .Query<(byte[] Account, byte[] Topic, byte[] Id, string Level)>(
@@ -164,9 +183,11 @@ public sealed class MovedReaders(
             where choices.All(c => c.Topic == move.From.Id)
             let level = NotificationLevel.Of(choices.Select(c => (c.Id, c.Level)))
             where move.Existing is null || level == NotificationLevel.Follow
-            select new ImportedRow(Uuid7.WithTimeOf(choices.Max(c => c.Id)), CoreTables.Attention, [choices.Key, move.Target, level]),
+            select new Choice(choices.Key, choices.Max(c => c.Id), level),
         ];
     }
+
+    private sealed record Choice(Guid Account, Guid Id, string Level);
 
     private sealed record Move(TopicView From, TopicView? Existing, Guid Target, List<(PostView Post, Guid Place)> Posts);
 }
