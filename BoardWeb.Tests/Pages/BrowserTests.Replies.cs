@@ -157,6 +157,29 @@ public sealed partial class BrowserTests
     }
 
     [Fact]
+    public async Task A_vote_and_a_reaction_after_a_merge_get_a_link_to_the_new_place()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        var slug = await Features.IdeaTests.ChannelAsync(ada);
+        var (into, _) = await ada.TopicAsync(slug, "Lights");
+        var (topic, post) = await ada.TopicAsync(slug, "Lamps");
+        await ada.CallAsync($"PUT posts/{post}/reactions/like");
+        var page = await WriterAsync($"/t/{topic}");
+        await using var browser = page.Context;
+        // Without its stream, the page does not hear of the merge.
+        await page.RouteAsync(address => address.Contains("/live", StringComparison.Ordinal), route => route.AbortAsync());
+        await page.ReloadAsync();
+        await page.EvaluateAsync("import(document.querySelector('script[src*=ideas]').src).then(() => true)");
+        await ada.CallAsync($"POST topics/{topic}/move", new { to = into });
+
+        await page.Locator("button.idea-votes").ClickAsync();
+        await Assertions.Expect(page.Locator(".refusal")).ToContainTextAsync("This topic was merged");
+        await page.Locator("a[data-send*=react]").First.ClickAsync();
+        await Assertions.Expect(page.Locator(".refusal")).ToContainTextAsync("This post was moved");
+        await Assertions.Expect(page.Locator($".refusal a[href^='/t/{into}']")).ToBeVisibleAsync();
+    }
+
+    [Fact]
     public async Task The_reason_for_refusing_an_answer_to_an_event_is_below_its_buttons_on_a_phone()
     {
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");

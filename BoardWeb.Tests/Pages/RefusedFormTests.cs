@@ -66,6 +66,44 @@ public sealed class RefusedFormTests(MariaDbStage ring)
         Assert.DoesNotContain("not for pages", hidden);
     }
 
+    [Theory]
+    [InlineData("/p/{post}", "#edit", "Body", "post was moved")]
+    [InlineData("/p/{post}/report", "#report", "Reason", "post was moved")]
+    [InlineData("/t/{topic}/settings", "#rename", "Title", "topic was merged")]
+    public async Task A_form_after_a_merge_leads_to_the_new_place_only_if_its_sender_can_read_it(
+        string address,
+        string selector,
+        string field,
+        string reason
+    )
+    {
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        var (into, _) = await mona.TopicAsync("general", "Drinks");
+        var (topic, own) = await sam.TopicAsync("general", "Cocoa");
+        var post = selector == "#report" ? await mona.ReplyAsync(topic, "Too sweet") : own;
+        var opened = await sam.Browser.GoAsync(address.Replace("{topic}", $"{topic}").Replace("{post}", $"{post}"));
+        var form = (AngleSharp.Html.Dom.IHtmlFormElement)opened.QuerySelector(selector)!;
+        var action = form.GetAttribute("action") ?? sam.Browser.Path;
+        form.SetAttribute("action", action);
+        await mona.CallAsync($"POST topics/{topic}/move", new { to = into });
+
+        var moved = await sam.Browser.SendFormAsync(form, (field, "With cream"));
+        Assert.Equal(HttpStatusCode.NotFound, sam.Browser.Status);
+        Assert.Contains(reason, moved.QuerySelector(".reason")!.TextContent);
+        Assert.Contains("With cream", moved.QuerySelector("#typed")!.InnerHtml);
+        Assert.Contains("About Cocoa", (await sam.Browser.FollowAsync("#new-place")).QuerySelector("#posts")!.TextContent);
+        Assert.StartsWith($"/t/{into}", sam.Browser.Path);
+
+        await mona.CallAsync($"PATCH topics/{into}", new { audience = "moderators" });
+        var closed = await sam.Browser.SendFormAsync(form, (field, "With cream"));
+        Assert.Equal(HttpStatusCode.NotFound, sam.Browser.Status);
+        Assert.Null(closed.QuerySelector("#new-place"));
+        const string Nothing = "01920000-0000-7000-8000-000000000000";
+        form.SetAttribute("action", action.Replace($"{topic}", Nothing).Replace($"{post}", Nothing));
+        Assert.Equal(closed.Source.Text, (await sam.Browser.SendFormAsync(form, (field, "With cream"))).Source.Text);
+    }
+
     [Fact]
     public async Task Only_those_who_can_restore_a_deleted_post_are_told_to_do_so()
     {

@@ -69,7 +69,10 @@ public abstract class BoardPage : PageModel
         else if (await FindAsync(HttpContext.RequestAborted))
             await HandleAsync(next);
         else
+        {
             context.Result = NotFound();
+            await NewPlace.ExplainAsync(HttpContext);
+        }
     }
 
     /// <summary>Reads what the address names, before each handler. If the user cannot see it, the answer is 404.</summary>
@@ -194,7 +197,10 @@ public abstract class BoardPage : PageModel
     {
         var hasForm = HttpContext.Features.Get<Microsoft.AspNetCore.Http.Features.IFormFeature>()?.Form is not null;
         using var consent = ActorScope.AllowMoreReaders(hasForm && AllowMoreReaders);
-        if (await handler() is not { Exception: NotAllowedException refused } handled)
+        var handled = await handler();
+        if (handled.Result is NotFoundResult)
+            await NewPlace.ExplainAsync(HttpContext);
+        if (handled.Exception is not NotAllowedException refused)
             return;
         handled.Result = Refused(Refusal.Of(refused));
         handled.ExceptionHandled = true;

@@ -47,6 +47,9 @@ public sealed class ErrorModel(IWriteState writes) : PageModel
         }
     }
 
+    /// <summary>Where the post or topic of the refused form is now; null if it has no <see cref="NewPlace"/>.</summary>
+    public string? NewAddress => NewPlace.AddressIn(HttpContext);
+
     /// <summary>The address at which a guest signs in and then returns; null if signing in would not help.</summary>
     public string? SignInAddress { get; private set; }
 

@@ -6,7 +6,7 @@ using Connect.BoardWeb.Forum.Topics;
 namespace Connect.BoardWeb.Forum.Moves;
 
 /// <summary>Finds where moved posts and merged topics are now. For ids, the caller checks the reader.</summary>
-public sealed class MovedPlaces(BoardDatabase database, TopicReader topics, PostReader posts)
+public sealed class MovedPlaces(BoardDatabase database, TopicReader topics, PostReader posts, ReadAccess access)
 {
     /// <summary>How many merges in a row are followed.</summary>
     private const int MaxMerges = 20;
@@ -14,6 +14,10 @@ public sealed class MovedPlaces(BoardDatabase database, TopicReader topics, Post
     /// <summary>The topic that has all posts of this one now; null if there is none, or if the reader does not get it.</summary>
     public async Task<TopicView?> FindMergedAsync(Guid topic, Viewer viewer, CancellationToken cancel) =>
         await FindMergesAsync(topic, cancel) is [.., var last] ? await topics.FindAsync(last, viewer, cancel) : null;
+
+    /// <summary>As <see cref="FindMergedAsync"/>, but only for a reader who gets at least the placeholder of the merged topic.</summary>
+    public async Task<TopicView?> FollowMergeAsync(Guid topic, Viewer viewer, CancellationToken cancel) =>
+        await access.OfAsync(topic, viewer, cancel) == Visibility.Absent ? null : await FindMergedAsync(topic, viewer, cancel);
 
     /// <summary>The topics that received the posts of this one, one after the other. Empty if it was not merged or is shown again, and if
     /// two sides of a partition have merged topics into each other.</summary>

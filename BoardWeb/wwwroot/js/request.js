@@ -94,7 +94,11 @@ export function showRefusal(page, place) {
   document.querySelector('.refusal')?.remove();
   const textContent = refusalIn(page);
   if (!textContent || !place) return false;
-  place.append(Object.assign(document.createElement('span'), { className: 'fault refusal', role: 'alert', textContent }));
+  const reason = Object.assign(document.createElement('span'), { className: 'fault refusal', role: 'alert', textContent });
+  const link = page.getElementById('new-place');
+  link?.removeAttribute('class');
+  if (link) reason.append(' ', link);
+  place.append(reason);
   return true;
 }
 

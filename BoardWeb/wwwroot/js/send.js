@@ -31,7 +31,8 @@ const maxKeptAlive = 15000;
 async function reasonIn(answer) {
   if (![403, 404, 413, 422, 429].includes(answer.status)) return null;
   const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
-  if (answer.status <= 404) return requests.refusalIn(page);
+  // The whole error page has the text and the link to the new place.
+  if (answer.status <= 404) return page.getElementById('new-place') ? null : requests.refusalIn(page);
   return page.querySelector('#reply .field-validation-error')?.textContent || null;
 }
 
