@@ -352,6 +352,9 @@ public sealed class PlainBrowser(string url) : IDisposable
     /// <summary>The <c>Accept-Language</c> header, or null for none.</summary>
     public string? Language { get; set; }
 
+    /// <summary>True if a form names the page that the browser shows in <c>Referer</c>, as real browsers do.</summary>
+    public bool SendsReferrer { get; set; }
+
     /// <summary>False for tests that expect a 503 (<see cref="RetryHandler"/>).</summary>
     public bool Retries { get; init; } = true;
 
@@ -463,6 +466,8 @@ public sealed class PlainBrowser(string url) : IDisposable
             }
             using var request = new HttpRequestMessage(method, path) { Content = content };
             request.Headers.Host = host;
+            if (SendsReferrer && method == HttpMethod.Post)
+                request.Headers.Referrer = new(new Uri(_url), Path);
             if (Language is not null)
                 request.Headers.TryAddWithoutValidation("Accept-Language", Language);
             using var answer = await client.SendAsync(request);

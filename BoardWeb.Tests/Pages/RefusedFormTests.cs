@@ -104,6 +104,32 @@ public sealed class RefusedFormTests(MariaDbStage ring)
         Assert.Equal(closed.Source.Text, (await sam.Browser.SendFormAsync(form, (field, "With cream"))).Source.Text);
     }
 
+    [Theory, InlineData("finished"), InlineData("locked"), InlineData("archived")]
+    public async Task A_refused_vote_names_its_cause_and_leads_back_to_its_page(string cause)
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        var slug = await Features.IdeaTests.ChannelAsync(ada);
+        var (topic, _) = await ada.TopicAsync(slug, "Lights");
+        sam.Browser.SendsReferrer = true;
+        await sam.Browser.GoAsync($"/c/{slug}");
+        var list = sam.Browser.Path;
+        await (
+            cause switch
+            {
+                "finished" => ada.CallAsync($"PATCH topics/{topic}/idea", new { status = "done" }),
+                "locked" => ada.CallAsync($"PATCH topics/{topic}", new { locked = true }),
+                _ => ada.CallAsync($"PATCH channels/{slug}", new { archived = true }),
+            }
+        );
+
+        var page = await sam.Browser.SendAsync($"#vote-{topic}");
+
+        Assert.Equal(HttpStatusCode.Forbidden, sam.Browser.Status);
+        Assert.Matches($"^This idea takes no votes, because (it|its channel) is {cause}.$", page.QuerySelector(".reason")!.TextContent);
+        Assert.Equal(list, page.QuerySelector("#back")!.GetAttribute("href"));
+    }
+
     [Fact]
     public async Task Only_those_who_can_restore_a_deleted_post_are_told_to_do_so()
     {

@@ -31,10 +31,7 @@ public sealed class IdeaWriter(
     public static Refusal OtherChannel => Refusal.Conflict(T["Ideas.OtherChannel"]);
 
     /// <summary>All members who read it can then vote, also those who may not reply.</summary>
-    public static bool TakesVotes(TopicView topic, ChannelView? channel) =>
-        topic is { IsLocked: false, IsHeld: false, IsMerged: false }
-        && channel is { IsArchived: false, IsDeleted: false }
-        && !Idea.IsFinished(IdeaKinds.StatusIn(topic.State.Text(IdeaKinds.Status)));
+    public static bool TakesVotes(TopicView topic, ChannelView? channel) => WhyNoVotes(topic, channel) is null;
 
     /// <summary>Moderators can, and the assignee.</summary>
     public bool MaySetStatus(ClaimsPrincipal user, TopicView topic) =>
@@ -49,8 +46,8 @@ public sealed class IdeaWriter(
         var channel = await channels.FindAsync(topic.Channel, user, cancel);
         if (channel?.Extra != IdeaChannels.Ideas)
             return Refusal.Conflict(T["Ideas.NoVotesHere"]);
-        if (gives && !TakesVotes(topic, channel))
-            return Refusal.Forbidden(T["Ideas.VotingEnded"]);
+        if (gives && WhyNoVotes(topic, channel) is { } ended)
+            return Refusal.Forbidden(ended);
 
         await feed.CurrentAsync(cancel);
         var me = Identity.AccountOf(user)!.Value;
@@ -118,6 +115,18 @@ public sealed class IdeaWriter(
                 .Text(topic.Id, property, topic.State.Text(property) ?? "", value)
                 .Select(change => change with { Tells = isShown ? told : null, AlsoTells = others });
     }
+
+    private static string? WhyNoVotes(TopicView topic, ChannelView? channel) =>
+        topic switch
+        {
+            _ when channel is not { IsDeleted: false } => T["ChannelDeleted"],
+            { IsHeld: true } => T["Ideas.NoVotesHeld"],
+            { IsMerged: true } => T["Ideas.NoVotesMerged"],
+            _ when Idea.IsFinished(IdeaKinds.StatusIn(topic.State.Text(IdeaKinds.Status))) => T["Ideas.NoVotesFinished"],
+            { IsLocked: true } => T["Ideas.NoVotesLocked"],
+            _ when channel is { IsArchived: true } => T["Ideas.NoVotesArchived"],
+            _ => null,
+        };
 
     private async Task<Guid?> FindPersonAsync(string name, CancellationToken cancel) =>
         await accounts.FindAsync((await people.FindAsync([name], cancel)).People ?? [], cancel) is [{ IsClosed: false } account]
