@@ -13,7 +13,6 @@ public sealed partial class EndingTests
     [InlineData("kind", true)]
     [InlineData("hidden", false)]
     [InlineData("deleted", false)]
-    [InlineData("merged", false)]
     public async Task A_muted_assignee_hears_once_that_the_assignment_has_ended(string way, bool hasTitle)
     {
         var channel = await SupportAsync();
@@ -29,13 +28,32 @@ public sealed partial class EndingTests
                 "moved" => A.CallAsync($"PATCH topics/{topic}", new { channel = "general" }),
                 "kind" => A.CallAsync($"PUT channels/{channel}/kind", new { kind = "" }),
                 "hidden" => A.CallAsync($"PATCH topics/{topic}", new { hidden = true }),
-                "deleted" => A.CallAsync($"DELETE posts/{post}", who: _host),
-                _ => A.MoveAsync(topic, await A.TopicAsync()),
+                _ => A.CallAsync($"DELETE posts/{post}", who: _host),
             }
         );
 
         Assert.Equal(["assign-off"], KindsOf(await NewsAsync()));
         Assert.Equal([$"{(hasTitle ? Title : "A topic")} | Your assignment to a topic has ended"], await MailsAsync());
+        Assert.Equal(hasTitle ? $"/t/{topic}" : "/assigned", await AddressAsync());
+    }
+
+    [Fact]
+    public async Task After_a_merge_a_muted_assignee_is_led_to_the_remaining_topic_while_they_can_read_it()
+    {
+        var (topic, into) = (await RequestAsync(await SupportAsync()), await A.TopicAsync());
+        await A.CallAsync($"PUT topics/{topic}/attention", new { level = "mute" }, _guest);
+        await A.CallAsync($"PATCH topics/{into}", new { title = "Races" });
+        await A.MoveAsync(topic, into);
+
+        Assert.Equal(["assign-off"], KindsOf(await NewsAsync()));
+        Assert.Equal(["Races | Your assignment to a topic has ended"], await MailsAsync());
+        Assert.Equal($"/t/{into}", await AddressAsync());
+
+        await A.CallAsync($"PATCH topics/{into}", new { channel = Sides.Staff });
+
+        Assert.Equal(["assign-off"], KindsOf(await NewsAsync()));
+        Assert.Equal(["A topic | Your assignment to a topic has ended"], await MailsAsync());
+        Assert.Equal("/assigned", await AddressAsync());
     }
 
     [Fact]

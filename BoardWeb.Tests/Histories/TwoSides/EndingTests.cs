@@ -80,13 +80,6 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
         await A.CallAsync($"POST posts/{post}/restore", who: _host);
         await NewsAsync();
         Assert.Equal($"/p/{post}/event", await AddressAsync());
-
-        async Task<string> AddressAsync()
-        {
-            var account = (await A.Board.Node.Service<AccountReader>().FindAsync(await IdAsync(_guest), default))!;
-            var unseen = await A.Board.Node.Service<CallbackReader>().UnseenAsync(account, Guid.Empty, default);
-            return Assert.Single(unseen.Where(each => each.Source.Notice is not null).Select(each => each.Source.Address).Distinct());
-        }
     }
 
     [Fact]
@@ -292,6 +285,14 @@ public sealed partial class EndingTests(MariaDbStage stage, TimedSides timed) : 
         await _sides.ExchangeAsync();
         var items = (await A.CallAsync("GET notifications", who: _guest))["items"]!.AsArray();
         return [.. items.Where(item => item!["ride"] is not null).Select(item => $"{item!["kind"]} {item["text"]}")];
+    }
+
+    /// <summary>The one address to which all notices of the guest lead.</summary>
+    private async Task<string> AddressAsync()
+    {
+        var account = (await A.Board.Node.Service<AccountReader>().FindAsync(await IdAsync(_guest), default))!;
+        var unseen = await A.Board.Node.Service<CallbackReader>().UnseenAsync(account, Guid.Empty, default);
+        return Assert.Single(unseen.Where(each => each.Source.Notice is not null).Select(each => each.Source.Address).Distinct());
     }
 
     /// <summary>The subjects and texts of the notices that email and push would send to the guest.</summary>
