@@ -21,9 +21,9 @@ public sealed partial class RideTests
         await JsonAsync(passenger.Api.PutAsync($"{ride}/seat", null, cancel));
 
         await JsonAsync(channel.Admin.PatchAsJsonAsync(ride, new { departure = $"{Day}T07:00" }, cancel));
-        Assert.Matches("was changed.*Bonn.*7:00", await SentAsync("ride-edit"));
+        Assert.Matches("was changed.*Bonn.*7:00.* Ride changed: From Köln to Bonn", await SentAsync("ride-edit"));
         await JsonAsync(channel.Admin.DeleteAsync(ride, cancel));
-        Assert.Matches("was cancelled.*Bonn", await SentAsync("ride-off"));
+        Assert.Matches("was cancelled.*Bonn.* Ride cancelled: From Köln to Bonn", await SentAsync("ride-off"));
 
         async Task<string> SentAsync(string kind)
         {

@@ -50,9 +50,24 @@ internal sealed class RideNoticeDetails(
             };
             if (item.Notice == RideNotice.Edited && ride is not null && Ride.DepartureOf(id) is { } first && first != ride.Departure)
                 which += $" ({T["Ride.OfferedFor", RideClock.Format(first)]})";
-            return item with { Title = channel?.Title ?? item.Title, Details = which is null ? what : $"{what}: {which}" };
+            var title = channel?.Title ?? item.Title;
+            return item with
+            {
+                Title = title,
+                Subject = SubjectOf(item.Notice, which ?? title),
+                Details = which is null ? what : $"{what}: {which}",
+            };
         }
     }
+
+    /// <summary>Null if the title is the subject.</summary>
+    private static string? SubjectOf(NoticeKind? kind, string ride) =>
+        kind switch
+        {
+            _ when kind == RideNotice.Cancelled => T["Ride.SubjectCancelled", ride],
+            _ when kind == RideNotice.Edited => T["Ride.SubjectChanged", ride],
+            _ => null,
+        };
 
     private static bool IsAboutRide(Notification item) => item.Notice is { } kind && RideNotice.Kinds.Contains(kind);
 
