@@ -7,6 +7,17 @@ const { request, localTimes } = await import(/** @type {HTMLScriptElement} */ (d
 const pause = 3000;
 const parts = '#protection, #place, #trial, #survives';
 
+/**
+ * The choice to back up in another way depends on the target. An open form stays.
+ * @param {Document} page
+ */
+function updateElsewhere(page) {
+  const [old, fresh] = [document, page].map(each => each.getElementById('elsewhere')?.closest('details'));
+  const settings = document.getElementById('settings');
+  if (fresh && !old) settings?.insertBefore(fresh, settings.querySelector('details:has(> #remove)'));
+  if (old && !fresh && !old.open) old.remove();
+}
+
 async function refresh() {
   const answer = await request(location.pathname, { redirect: 'manual' });
   if (!answer.ok) return;
@@ -16,6 +27,7 @@ async function refresh() {
     const old = document.getElementById(fresh.id);
     if (old && !old.isEqualNode(fresh) && !old.contains(document.activeElement)) old.replaceWith(fresh);
   }
+  updateElsewhere(page);
 }
 
 async function keepCurrent() {
