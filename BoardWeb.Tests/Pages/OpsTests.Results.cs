@@ -22,7 +22,7 @@ public sealed partial class OpsTests
         var address = browser.Path;
         action.SetResult();
         var result = Texts(await ResultAsync(browser), ".verdict");
-        Assert.Matches("(?s)The action is complete.*n2 can still log in", result.Single());
+        Assert.Matches("(?s)The action is complete.*n2 can still log in.*the programs of n2 running. Stop them", result.Single());
 
         _n2.Refusal = "It has left.";
         Assert.Equal(result, Texts(await browser.GoAsync(address), ".verdict"));
