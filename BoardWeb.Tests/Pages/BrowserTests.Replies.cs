@@ -167,7 +167,7 @@ public sealed partial class BrowserTests
         var page = await WriterAsync($"/t/{topic}");
         await using var browser = page.Context;
         // Without its stream, the page does not hear of the merge.
-        await page.RouteAsync(address => address.Contains("/live", StringComparison.Ordinal), route => route.AbortAsync());
+        await page.AddInitScriptAsync("WebSocket = EventSource = class extends EventTarget { close() {} }");
         await page.ReloadAsync();
         await page.EvaluateAsync("import(document.querySelector('script[src*=ideas]').src).then(() => true)");
         await ada.CallAsync($"POST topics/{topic}/move", new { to = into });

@@ -77,16 +77,16 @@ public sealed class RefusedFormTests(MariaDbStage ring)
         string reason
     )
     {
-        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
         using var sam = await TestAccount.NewAsync(ring, ring.A);
-        var (into, _) = await mona.TopicAsync("general", "Drinks");
+        var (into, _) = await ada.TopicAsync("general", "Drinks");
         var (topic, own) = await sam.TopicAsync("general", "Cocoa");
-        var post = selector == "#report" ? await mona.ReplyAsync(topic, "Too sweet") : own;
+        var post = selector == "#report" ? await ada.ReplyAsync(topic, "Too sweet") : own;
         var opened = await sam.Browser.GoAsync(address.Replace("{topic}", $"{topic}").Replace("{post}", $"{post}"));
         var form = (AngleSharp.Html.Dom.IHtmlFormElement)opened.QuerySelector(selector)!;
         var action = form.GetAttribute("action") ?? sam.Browser.Path;
         form.SetAttribute("action", action);
-        await mona.CallAsync($"POST topics/{topic}/move", new { to = into });
+        await ada.CallAsync($"POST topics/{topic}/move", new { to = into });
 
         var moved = await sam.Browser.SendFormAsync(form, (field, "With cream"));
         Assert.Equal(HttpStatusCode.NotFound, sam.Browser.Status);
@@ -95,7 +95,7 @@ public sealed class RefusedFormTests(MariaDbStage ring)
         Assert.Contains("About Cocoa", (await sam.Browser.FollowAsync("#new-place")).QuerySelector("#posts")!.TextContent);
         Assert.StartsWith($"/t/{into}", sam.Browser.Path);
 
-        await mona.CallAsync($"PATCH topics/{into}", new { audience = "moderators" });
+        await ada.CallAsync($"PATCH topics/{into}", new { audience = "moderators" });
         var closed = await sam.Browser.SendFormAsync(form, (field, "With cream"));
         Assert.Equal(HttpStatusCode.NotFound, sam.Browser.Status);
         Assert.Null(closed.QuerySelector("#new-place"));

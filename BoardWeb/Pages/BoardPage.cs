@@ -71,7 +71,7 @@ public abstract class BoardPage : PageModel
         else
         {
             context.Result = NotFound();
-            await NewPlace.ExplainAsync(HttpContext);
+            await MovedTarget.ExplainAsync(HttpContext);
         }
     }
 
@@ -199,7 +199,7 @@ public abstract class BoardPage : PageModel
         using var consent = ActorScope.AllowMoreReaders(hasForm && AllowMoreReaders);
         var handled = await handler();
         if (handled.Result is NotFoundResult)
-            await NewPlace.ExplainAsync(HttpContext);
+            await MovedTarget.ExplainAsync(HttpContext);
         if (handled.Exception is not NotAllowedException refused)
             return;
         handled.Result = Refused(Refusal.Of(refused));

@@ -47,8 +47,8 @@ public sealed class ErrorModel(IWriteState writes) : PageModel
         }
     }
 
-    /// <summary>Where the post or topic of the refused form is now; null if it has no <see cref="NewPlace"/>.</summary>
-    public string? NewAddress => NewPlace.AddressIn(HttpContext);
+    /// <summary>Where the post or topic of the refused form is now; null unless it is a <see cref="MovedTarget"/>.</summary>
+    public string? NewAddress => MovedTarget.AddressIn(HttpContext);
 
     /// <summary>The address at which a guest signs in and then returns; null if signing in would not help.</summary>
     public string? SignInAddress { get; private set; }

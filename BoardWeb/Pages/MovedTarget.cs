@@ -5,7 +5,7 @@ namespace Connect.BoardWeb.Pages;
 
 /// <summary>Explains the 404 of a form whose post was moved, or whose topic was merged. It says only what the sender also learns by
 /// opening the old address. For everybody else, the answer stays that of all that does not exist.</summary>
-internal static class NewPlace
+internal static class MovedTarget
 {
     private static readonly object AddressKey = new();
 
