@@ -31,7 +31,7 @@ public sealed class MovedReaders(
     /// <summary>The number of accounts in one query. They need up to twice as many rows in one transaction.</summary>
     private const int AtOnce = 1000;
 
-    private static readonly string Levels = $"""
+    internal static readonly string Levels = $"""
         SELECT a.account_id, a.topic_id, a.id, a.level FROM attention a FORCE INDEX (by_topic)
         WHERE a.account_id IN @accounts AND a.topic_id IN @topics AND {ValidId.Is("a.id")}
         """;
@@ -154,18 +154,15 @@ public sealed class MovedReaders(
     /// <param name="read">From <see cref="MarksOf"/>.</param>
     private async Task<List<NewRow>> LevelsAsync(List<Choice> choices, Dictionary<Guid, Guid> read, Move move, CancellationToken cancel)
     {
-        var rows = new List<NewRow>();
-        foreach (var (account, chosen, level) in choices)
+        Dictionary<Guid, Guid> since = [];
+        if (move.Existing is { } target && choices.Count > 0)
         {
-            var id = Uuid7.WithTimeOf(chosen);
-            if (move.Existing is { } target)
-            {
-                var unread = move.Posts.Where(p => p.Place > read.GetValueOrDefault(account) && p.Post.AuthorId != account);
-                id = await followers.SinceAsync(account, id, target, [.. unread.Select(p => EntryOf(p.Post))], cancel);
-            }
-            rows.Add(new ImportedRow(id, CoreTables.Attention, [account, move.Target, level]));
+            var people = choices.ConvertAll(c => new MovedFollower(c.Account, Uuid7.WithTimeOf(c.Id), read.GetValueOrDefault(c.Account)));
+            since = await followers.SinceAsync(people, target, move.Posts.ConvertAll(p => (EntryOf(p.Post), p.Place)), cancel);
         }
-        return rows;
+        return choices.ConvertAll<NewRow>(c => new ImportedRow(IdOf(c), CoreTables.Attention, [c.Account, move.Target, c.Level]));
+
+        Guid IdOf(Choice choice) => since.GetValueOrDefault(choice.Account, Uuid7.WithTimeOf(choice.Id));
     }
 
     /// <summary>A new topic gets all choices. An existing one gets the followers who have made no choice about it.</summary>

@@ -60,6 +60,15 @@ public sealed class TagFollowing(BoardDatabase database, ChangeFeed feed, TagDir
         from topic in latest.Select(place => place.Topic).Union(followed.Tag.Topics.Samples)
         select (topic, followed.Since);
 
+    public async Task<List<Guid>> AmongAsync(List<Guid> accounts, CancellationToken cancel)
+    {
+        var sql = $"""
+            SELECT DISTINCT account_id FROM attention FORCE INDEX (by_topic) WHERE account_id IN @ids
+              AND topic_id BETWEEN 0x{TagName.FirstId:N} AND 0x{TagName.LastId:N} AND level = '{NotificationLevel.Follow}'
+            """;
+        return [.. (await database.ReadAsync(c => c.Query<byte[]>(sql, new { ids = accounts.Select(Ids.Bytes) }), cancel)).Select(Ids.Of)];
+    }
+
     public long VersionOf(Guid reader) =>
         _choices.Last(reader) is [] ? feed.Versions.Of(reader, CoreTables.TopicTag) : feed.Versions.Of(CoreTables.TopicTag);
 

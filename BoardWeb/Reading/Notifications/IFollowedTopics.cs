@@ -9,6 +9,9 @@ public interface IFollowedTopics
     /// <returns>Each topic, and the id after which its posts count.</returns>
     ValueTask<IEnumerable<(Guid Topic, Guid Since)>> OfAsync(Viewer viewer, CancellationToken cancel);
 
-    /// <summary>When the result last changed, by <c>Versions</c>.</summary>
+    /// <summary>Those of these accounts that may follow a topic in this way, with one query.</summary>
+    Task<List<Guid>> AmongAsync(List<Guid> accounts, CancellationToken cancel);
+
+    /// <summary>When the result of <see cref="OfAsync"/> last changed, by <c>Versions</c>.</summary>
     long VersionOf(Guid reader);
 }
