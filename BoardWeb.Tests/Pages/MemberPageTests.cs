@@ -36,12 +36,12 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
         foreach (var list in (string[])["/", "/c/general"])
         {
             Assert.StartsWith(
-                "1 new post in ",
+                "1 new in ",
                 (await ann.GoAsync(list)).QuerySelector($"#t-{topic} .unread")!.TextContent,
                 StringComparison.Ordinal
             );
             Assert.StartsWith(
-                "3 new posts in ",
+                "3 new in ",
                 (await ben.GoAsync(list)).QuerySelector($"#t-{topic} .unread")!.TextContent,
                 StringComparison.Ordinal
             );

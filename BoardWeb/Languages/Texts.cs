@@ -53,8 +53,8 @@ public sealed class Texts
     }
 
     /// <summary>A counted text with markup, for a Razor component.</summary>
-    /// <param name="values">The first is the number as readers see it.</param>
-    public MarkupString CountMarkup(string key, int number, params object?[] values) => MarkupOf(FormOf(key, number), values);
+    /// <param name="shown">The number as readers see it.</param>
+    public MarkupString CountMarkup(string key, int number, string shown) => MarkupOf(FormOf(key, number), [shown]);
 
     private static string FormOf(string key, int number) => Language.InUse.CountedOf(key).For(number);
 

@@ -44,7 +44,7 @@ internal static class TopicRowItem
         if (row.Unread is { Count: var count })
         {
             var number = count < Unread.MaxCounted ? $"{count}" : $"{count - 1}+";
-            html.Add($"<a class=\"badge unread\" href=\"{address}\">{T.CountMarkup("NewIn", count, number, row.Topic.Title)}</a>");
+            html.Add($"<a class=\"badge unread\" href=\"{address}\">{T.Markup("NewIn", number, row.Topic.Title)}</a>");
         }
         html.Add($"</div></div>");
     }
