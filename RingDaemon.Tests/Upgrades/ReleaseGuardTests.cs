@@ -4,6 +4,7 @@ using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Tests.Local;
 
 namespace Connect.RingDaemon.Tests.Upgrades;
 
@@ -49,7 +50,7 @@ public sealed class ReleaseGuardTests
         (RingDescription.New(Engine.MariaDB, 8080, 2, "ring-a") with { Founded = true }).Save(folder);
         new NeededReleaseFile(new() { StateFolder = folder.Node("n2").State }).Write(new("0.3.11", Step + 1));
         var refusal = await Assert.ThrowsAsync<SettingsException>(() =>
-            LocalRing.UpAsync(new(folder.Path), new SilentProgress(), TestContext.Current.CancellationToken)
+            LocalRing.UpAsync(new(folder.Path), SilentProgress.Instance, TestContext.Current.CancellationToken)
         );
         Assert.Matches("^n2 was not started.*Use 0.3.11 or a later release", refusal.Message);
     }
