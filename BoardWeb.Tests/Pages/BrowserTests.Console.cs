@@ -34,7 +34,11 @@ public sealed partial class BrowserTests
             await Assertions.Expect(page.Locator("#protection")).ToContainTextAsync("lose the last 8 seconds");
             var elsewhere = page.Locator("#settings summary", new() { HasText = "I back up in another way" });
             await Assertions.Expect(elsewhere).ToHaveCountAsync(0);
-            var onOwnDisk = backup with { Plan = new("/backups") { OnOwnDisk = true }, UnprotectedSeconds = 8 };
+            var onOwnDisk = backup with
+            {
+                Plan = new("/backups") { OnOwnDisk = true },
+                UnprotectedSeconds = 8,
+            };
             daemon.Ring = OpsTests.Well().WithBackups([onOwnDisk], DateTimeOffset.UtcNow);
             await Assertions.Expect(elsewhere).ToBeVisibleAsync();
 

@@ -24,8 +24,15 @@ internal sealed class AssignmentTitles(TopicReader topics, MovedPlaces places) :
             if (TopicOf(item) is not { } id)
                 return item;
             return found.TryGetValue(id, out var topic)
-                ? item with { Title = topic.Title, OtherAddress = $"/t/{topic.Id}" }
-                : item with { OtherAddress = AssignedModel.Address };
+                ? item with
+                {
+                    Title = topic.Title,
+                    OtherAddress = $"/t/{topic.Id}",
+                }
+                : item with
+                {
+                    OtherAddress = AssignedModel.Address,
+                };
         }
     }
 
