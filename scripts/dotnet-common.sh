@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Sourced by the scripts that need .NET. If the machine has no SDK 10, they use the one of scripts/get-dotnet, also if it is fetched later.
+# Sourced by the scripts that need .NET. If the machine has no SDK 11, they use the one of scripts/get-dotnet, also if it is fetched later.
 
-have_dotnet() { [[ $'\n'$(dotnet --list-sdks 2>/dev/null) == *$'\n10.'* ]]; }
+have_dotnet() { [[ $'\n'$(dotnet --list-sdks 2>/dev/null) == *$'\n11.'* ]]; }
 
 if ! have_dotnet; then
   export DOTNET_ROOT=${XDG_CACHE_HOME:-$HOME/.cache}/connect/dotnet/lib/dotnet

@@ -19,7 +19,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - name: Install the tools for the manual
         run: sudo apt-get update && sudo apt-get install --yes mkdocs mkdocs-material
       # In a step of its own, so that no code of a package runs while the key is there.

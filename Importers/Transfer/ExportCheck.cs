@@ -59,7 +59,7 @@ internal sealed class ExportCheck(ImportReport report, Func<string, Guid, bool>?
         catch (Exception e) when (e is DaemonRefusedException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
             var why = e is DaemonRefusedException ? e.Message : $"{url} does not answer.";
-            await warnings.WriteLineAsync($"The fields of the objects are not checked, because the board does that. {why}");
+            await warnings.WriteLineAsync($"The fields of the objects are not checked, because the board does that. {why}", cancel);
             return false;
         }
     }

@@ -95,13 +95,13 @@ public static class FileRules
             if (clean.Length + rune.Utf16SequenceLength > MaxName)
                 break;
             if (Rune.IsLetterOrDigit(rune))
-                (_, marks) = (clean.Append(rune.ToString()), 0);
+                (_, marks) = (clean.Append(rune), 0);
             else if (clean.Length == 0 || clean[^1] is '.' or '_' or '-')
                 continue;
             else if (IsMark(rune))
             {
                 if (marks++ < (rune.Value is >= 0x0900 and <= 0x17FF ? MaxSyllableMarks : MaxMarks))
-                    clean.Append(rune.ToString());
+                    clean.Append(rune);
             }
             else if (marks == 0 || rune.Value is not (0x200C or 0x200D)) // after a mark, a joiner is inside a word
                 clean.Append(rune.Value is '.' or '_' ? (char)rune.Value : '-');

@@ -26,7 +26,7 @@ public static class SmtpConnection
         await client.ConnectAsync(mail.Host, mail.Port, tls, cancel);
         await client.SignInAsync(mail, cancel);
         // Otherwise MailKit turns an xn-- domain into Unicode, which Postfix takes for another domain.
-        client.Capabilities &= ~SmtpCapabilities.UTF8;
+        client.Capabilities.Disable(SmtpCapability.UTF8);
     }
 
     /// <summary>Whether the server, the network or the settings cause this exception, and not a defect.</summary>

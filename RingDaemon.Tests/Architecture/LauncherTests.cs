@@ -78,7 +78,7 @@ public sealed class LauncherTests : IDisposable
             "dotnet",
             $"""
             #!/bin/sh
-            [ "$1" != --list-sdks ] || exec echo 10.0.100
+            [ "$1" != --list-sdks ] || exec echo 11.0.100
             [ "$1" = build ] || exec echo ran
             echo "/a/Node.csproj : warning NU1901: Package 'Flawed' has a vulnerability [$2]"
             echo "  Node -> /a/Node.dll"

@@ -18,7 +18,7 @@ public sealed class PrivateSdkTests : IAsyncLifetime
         cp "$0/connect" clone; cp "$0/scripts/setup" "$0/scripts/get-dotnet" "$0/scripts/dotnet-common.sh" clone/scripts
         printf '#!/bin/sh\necho "8.0.410 [/usr/lib/dotnet/sdk]"\n' >bin/dotnet
         printf '#!/bin/sh\necho libicuuc.so.72\n' >bin/ldconfig
-        printf '#!/bin/sh\n[ "$1" != --list-sdks ] || exec echo "10.0.777 [sdk]"\necho "$DOTNET_ROOT runs $2"\n' >sdk/dotnet
+        printf '#!/bin/sh\n[ "$1" != --list-sdks ] || exec echo "11.0.777 [sdk]"\necho "$DOTNET_ROOT runs $2"\n' >sdk/dotnet
         chmod +x bin/* sdk/*; tar -czf sdk.tar.gz -C sdk .
         """;
 
@@ -37,8 +37,8 @@ public sealed class PrivateSdkTests : IAsyncLifetime
         builder.Logging.ClearProviders();
         _server = builder.Build();
         _server.Urls.Add("http://127.0.0.1:0");
-        const string Route = "/Sdk/10.0.777/dotnet-sdk-10.0.777-linux-{processor}.tar.gz";
-        _server.MapGet("/Sdk/10.0/latest.version", () => _fault == "a portal" ? "<html>Sign in</html>" : "10.0.777\r\n");
+        const string Route = "/Sdk/11.0.777/dotnet-sdk-11.0.777-linux-{processor}.tar.gz";
+        _server.MapGet("/Sdk/11.0/latest.version", () => _fault == "a portal" ? "<html>Sign in</html>" : "11.0.777\r\n");
         _server.MapGet(Route + ".sha512", () =>
             _fault == "no checksum" ? Results.NotFound() : Results.Text($"{Convert.ToHexString(SHA512.HashData(archive))}  sdk.tar.gz\n")
         );

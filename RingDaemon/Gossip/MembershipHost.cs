@@ -144,7 +144,7 @@ public sealed partial class MembershipHost : IAsyncDisposable
     public async Task LeaveAsync(TimeSpan deadline)
     {
         _inbox.Post(new Leave());
-        await Task.WhenAny(_farewell.Task, Task.Delay(deadline, _time));
+        await _farewell.Task.WaitAsync(deadline, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Answers <c>POST /v1/exchange</c>.</summary>

@@ -86,7 +86,8 @@ public static class MailParts
     {
         try
         {
-            return part.ConvertToMessage();
+            using var contents = part.LoadTnefMessage();
+            return contents.ConvertToMime().Message;
         }
         catch (Exception e)
             when (e

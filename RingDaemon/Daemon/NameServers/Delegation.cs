@@ -59,7 +59,7 @@ public sealed class Delegation(DnsPlan plan, int port = DnsSettings.UsualPort)
         [.. RecordsOf(answer, name).NsRecords().Select(record => record.NSDName.Value.ToLowerInvariant()).Distinct()];
 
     private static string[] AddressesIn(IEnumerable<DnsResourceRecord> records) =>
-        [.. records.OfType<AddressRecord>().Select(record => record.Address.ToString()).Distinct()];
+        [.. records.OfType<DnsClient.Protocol.AddressRecord>().Select(record => record.Address.ToString()).Distinct()];
 
     private async Task<string[]> OfParentAsync(CancellationToken cancel)
     {
