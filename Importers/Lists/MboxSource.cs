@@ -183,7 +183,7 @@ internal sealed class MboxSource(
         try
         {
             using var stream = Streams.Of(mail.Bytes);
-            using var message = MimeMessage.Load(Options, stream, persistent: true);
+            using var message = MimeMessage.Load(Options, stream, MimeContentStorage.Source);
             return read(message);
         }
         catch (Exception e) when (IsBadMail(e))

@@ -133,7 +133,7 @@ public sealed partial class MailboxTests
         {
             using var client = new SmtpClient { LocalDomain = "people.example" };
             await client.ConnectAsync("127.0.0.1", postfix.Port, SecureSocketOptions.None);
-            await client.SendAsync(message);
+            await client.SendAsync(new SmtpSendRequest(message));
             await client.DisconnectAsync(true);
         }
     }

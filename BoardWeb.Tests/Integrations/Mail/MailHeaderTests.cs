@@ -30,7 +30,10 @@ public sealed class MailHeaderTests(AccessBoards boards)
         await board.WriteAsync(id => new NewDecision(id, author.Id, DecisionProperty.Name, NameQueries.ValueOf(text), author.Id, ""));
 
         using var mbox = new MemoryStream(Encoding.UTF8.GetBytes(await board.TextAsync($"GET channels/{slug}/export.mbox")));
-        var exported = new MimeParser(mbox, MimeFormat.Mbox).ToList();
+        var parser = new MimeParser(mbox, MimeFormat.Mbox);
+        List<MimeMessage> exported = [];
+        while (!parser.IsEndOfStream)
+            exported.Add(await parser.ParseMessageAsync());
         Assert.Equal([text, $"Re: {text}"], exported.Select(mail => mail.Subject));
         Assert.Equal(text, exported[0].From[0].Name);
 

@@ -17,9 +17,13 @@ internal sealed class Replay
     {
         TextBytes.Register();
         using var file = File.OpenRead(mbox);
+        var parser = new MimeParser(file, MimeFormat.Mbox);
+        List<MimeMessage> mails = [];
+        while (!parser.IsEndOfStream)
+            mails.Add(parser.ParseMessage());
         return
         [
-            .. from mail in new MimeParser(file, MimeFormat.Mbox)
+            .. from mail in mails
             let subject = MailSubject.Of(MailSubject.WithoutTag(mail.Subject ?? ""))
             let parts = MailParts.Of(mail).Where(MailParts.IsText).Select(MailText.Of).Select(p => MailText.Markdown(p.Text, p.IsFlowed))
             let text = MailLine.Cut(string.Join("\n\n", parts), 32_000)

@@ -25,7 +25,7 @@ public static class MailTrial
             if (MailSignIn.WillLast(mail) is { Fault: not null } ending)
                 return ending;
             if (message is not null)
-                await client.SendAsync(message, limit.Token);
+                await client.SendAsync(new SmtpSendRequest(message), limit.Token);
             await client.DisconnectAsync(true, limit.Token);
             return Trial.Passed;
         }
