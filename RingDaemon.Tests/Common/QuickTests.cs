@@ -17,7 +17,7 @@ public sealed class QuickTests : XunitTestFramework
 {
     private const string Variable = "CONNECT_SLOW_TESTS";
 
-    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) => new Executor(new XunitTestAssembly(assembly));
+    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) => new Executor(new XunitTestAssembly(assembly, configFilePath: null));
 
     private static IReadOnlyCollection<IXunitTestCase> Among(IReadOnlyCollection<IXunitTestCase> selected)
     {

@@ -6,6 +6,8 @@ using Xunit.Sdk;
 using Xunit.v3;
 
 [assembly: TestCollectionOrderer(typeof(RepeatableOrder))]
+[assembly: TestClassOrderer(typeof(RepeatableOrder))]
+[assembly: TestMethodOrderer(typeof(RepeatableOrder))]
 [assembly: TestCaseOrderer(typeof(RepeatableOrder))]
 
 namespace Connect.Tests;
@@ -17,12 +19,18 @@ public interface IStartsLate;
 /// Shuffles tests by their names and <c>CONNECT_TEST_ORDER</c>. Tests share boards and rings, and xUnit's own order differs between
 /// checkouts, so a test that depends on another one would fail in one checkout only.
 /// </summary>
-public sealed class RepeatableOrder : ITestCollectionOrderer, ITestCaseOrderer
+public sealed class RepeatableOrder : ITestCollectionOrderer, ITestClassOrderer, ITestMethodOrderer, ITestCaseOrderer
 {
     private static readonly string Seed = Environment.GetEnvironmentVariable("CONNECT_TEST_ORDER") ?? "";
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
         where T : ITestCollection => [.. Shuffle(testCollections, c => NameOf(c)).OrderBy(c => RunsLast(c))];
+
+    public IReadOnlyCollection<T?> OrderTestClasses<T>(IReadOnlyCollection<T?> testClasses)
+        where T : notnull, ITestClass => Shuffle(testClasses, c => $"{c?.TestClassName}");
+
+    public IReadOnlyCollection<T?> OrderTestMethods<T>(IReadOnlyCollection<T?> testMethods)
+        where T : notnull, ITestMethod => Shuffle(testMethods, m => $"{m?.TestClass.TestClassName}.{m?.MethodName}");
 
     public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases)
         where T : notnull, ITestCase => Shuffle(testCases, t => t.TestCaseDisplayName);
