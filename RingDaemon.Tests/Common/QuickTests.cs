@@ -17,7 +17,8 @@ public sealed class QuickTests : XunitTestFramework
 {
     private const string Variable = "CONNECT_SLOW_TESTS";
 
-    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) => new Executor(new XunitTestAssembly(assembly, configFilePath: null));
+    protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) =>
+        new Executor(new XunitTestAssembly(assembly, configFilePath: null));
 
     private static IReadOnlyCollection<IXunitTestCase> Among(IReadOnlyCollection<IXunitTestCase> selected)
     {
