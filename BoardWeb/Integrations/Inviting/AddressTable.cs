@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using CsvHelper;
-using CsvHelper.Configuration;
 
 namespace Connect.BoardWeb.Integrations.Inviting;
 
@@ -27,7 +25,7 @@ internal sealed partial record AddressTable(TableRow? Header, List<TableRow> Abo
     private const int MaxRowsAbove = 20,
         MaxColumns = 500;
 
-    private static readonly string[] Delimiters = ["\t", ";", ",", "|"];
+    private static readonly char[] Delimiters = ['\t', ';', ',', '|'];
 
     /// <summary>The heading has no others beside it, so whole lines belong to it.</summary>
     public bool IsAlone => Header?.Cells.Length == 1;
@@ -113,20 +111,22 @@ internal sealed partial record AddressTable(TableRow? Header, List<TableRow> Abo
     private static List<int> ColumnsIn(List<TableRow> rows) =>
         [.. rows.SelectMany(row => row.WithAddress).Distinct().Order().Take(MaxColumns)];
 
-    private static List<TableRow> RowsOf(string text, string delimiter)
+    private static List<TableRow> RowsOf(string text, char delimiter)
     {
-        var format = new CsvConfiguration(CultureInfo.InvariantCulture)
+        var format = new CsvReaderOptions
         {
-            Delimiter = delimiter,
-            BadDataFound = null,
-            IgnoreBlankLines = false,
-            TrimOptions = TrimOptions.Trim,
+            Separator = delimiter,
+            HasHeader = false,
+            DetectSeparatorHint = false,
+            TrackLineNumbers = true,
+            TrimWhitespace = true,
+            WhitespaceCharacters = " ",
         };
-        using var parser = new CsvParser(new StringReader(text), format);
+        using var reader = CsvReader.FromText(text, format);
         var rows = new List<TableRow>();
-        for (var line = 1; parser.Read(); line += parser.RawRecord.AsSpan().Count('\n'))
-            if (parser.RawRecord.Any(char.IsLetterOrDigit))
-                rows.Add(new(line, parser.Record!, parser.RawRecord.Trim()));
+        while (reader.Read())
+            if (reader.Current.ToString() is var written && written.Any(char.IsLetterOrDigit))
+                rows.Add(new((int)reader.LineNumber, reader.Current.ToArray(), written.Trim()));
         return rows;
     }
 

@@ -1,9 +1,7 @@
-using System.Globalization;
 using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 using CsvHelper;
-using CsvHelper.Configuration;
 
 namespace Connect.LoadTests.Scenarios;
 
@@ -64,17 +62,17 @@ public sealed record LoadReport(string Name, Provenance Provenance, BoardLoadRes
     {
         Directory.CreateDirectory(folder);
         // A spreadsheet would run a name that begins with = as a formula.
-        var format = new CsvConfiguration(CultureInfo.InvariantCulture) { InjectionOptions = InjectionOptions.Escape, NewLine = "\n" };
+        var format = new CsvWriterOptions { Injection = CsvInjection.Escape, NewLine = "\n" };
         using var file = new StreamWriter(Path.Combine(folder, Name + ".csv"));
         file.Write($"{kind},requests,per_second,ok,pending,rejected,failed,wrong,median_ms,p95_ms,p99_ms,slowest_ms\n");
-        using var csv = new CsvWriter(file, format);
+        using var csv = CsvWriter.Create(file, format);
         foreach (var g in groups)
         {
             double[] counts = [g.Requests, g.PerSecond, .. Enum.GetValues<Outcome>().Select(outcome => (double)g.Outcomes[outcome])];
             csv.WriteField(g.Name);
             foreach (var value in counts.Concat([g.Latency.P50, g.Latency.P95, g.Latency.P99, g.Latency.Max]))
                 csv.WriteField($"{value:0.###}");
-            csv.NextRecord();
+            csv.EndRecord();
         }
     }
 

@@ -1,6 +1,5 @@
-using System.Globalization;
+using System.Text;
 using CsvHelper;
-using CsvHelper.Configuration;
 
 namespace Connect.LoadTests.ScenarioFiles.Syntax;
 
@@ -12,7 +11,7 @@ internal static class CsvTable
     private const int MaxRowsAboveHeader = 20;
 
     /// <summary>The first one is for files with one column. A comma is part of their values.</summary>
-    private static readonly string[] Separators = ["\u001F", ",", ";", "\t", "|"];
+    private static readonly char[] Separators = ['\u001F', ',', ';', '\t', '|'];
 
     private sealed record Row(int Line, string[] Fields, bool HasOpenQuote);
 
@@ -73,24 +72,29 @@ internal static class CsvTable
     }
 
     /// <summary>The rows that are not empty.</summary>
-    private static IEnumerable<Row> Rows(string text, string separator, bool padded)
+    private static IEnumerable<Row> Rows(string text, char separator, bool padded)
     {
-        var hasOpenQuote = false;
-        var format = new CsvConfiguration(CultureInfo.InvariantCulture)
+        var format = new CsvReaderOptions
         {
-            Delimiter = separator,
-            IgnoreBlankLines = false,
-            TrimOptions = padded ? TrimOptions.Trim : TrimOptions.None,
-            // A quote inside of a value without quotes is an ordinary character.
-            BadDataFound = bad => hasOpenQuote |= bad.Field.StartsWith('"'),
+            Separator = separator,
+            HasHeader = false,
+            DetectSeparatorHint = false,
+            TrackLineNumbers = true,
+            TrimWhitespace = padded,
+            WhitespaceCharacters = " ",
         };
-        using var parser = new CsvParser(new StringReader(text), format);
-        for (var line = 1; parser.Read(); line = parser.RawRow + 1)
+        using var reader = CsvReader.FromText(text, format);
+        while (reader.Read())
         {
-            var fields = parser.Record ?? [];
+            var fields = reader.Current.ToArray();
             if (!fields.All(string.IsNullOrWhiteSpace))
-                yield return new(line, fields, hasOpenQuote);
-            hasOpenQuote = false;
+                yield return new((int)reader.LineNumber, fields, fields.Where(HasOpenQuote).Any());
         }
+
+        // A quote inside of a value without quotes is an ordinary character. OnMalformedRecord would name only a row's first fault.
+        bool HasOpenQuote(string value, int index) =>
+            reader.GetRawSpan(index) is [(byte)'"', ..] raw
+            && Encoding.UTF8.GetString(padded ? raw.TrimEnd((byte)' ') : raw)
+                != $"\"{value.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
     }
 }
