@@ -3,6 +3,9 @@
 
 log_of() { printf '%s/%s' "$logs" "${1//[^A-Za-z0-9.]/-}"; }
 
+# Names and messages can have halves of surrogate pairs, which jq refuses.
+mend_json() { sed -E 's/\\u[Dd][89A-Fa-f][0-9A-Fa-f]{2}/\\uFFFD/g' "$@"; }
+
 # group NAME PROGRAM ARGUMENTS...   Runs a group to its end; `count` says how it went.
 group() {
   local log start=$SECONDS code=0 program=$2 allowed=$limit signal=TERM
@@ -16,8 +19,9 @@ group() {
   {
     env "$mark" TMPDIR="$temporary" setsid --wait timeout --signal="$signal" --kill-after=20 "$allowed" \
       "artifacts/bin/$program/release/$program" \
-      -noColor -preEnumerateTheories -reporter verbose -ctrf "$log.json" -xml "$log.xml" "$@" || code=$?
+      -noColor -preEnumerateTheories -reporter verbose -result-ctrf "$log.json" -result-xml "$log.xml" "$@" || code=$?
   } >"$log.log" 2>&1
+  [[ ! -e $log.json ]] || mend_json --in-place "$log.json"
   # It has used all its time, and that was less than its limit.
   if ((code != 0 && allowed < limit && SECONDS - start >= allowed)); then touch "$log.stopped"; fi
   # The guard of a ring whose test was killed takes it down; it is given the time.
@@ -111,12 +115,12 @@ again() {
   for test in "${failures[@]}"; do
     jq -e --arg name "$test" 'any(.results.tests[]; .name == $name and .status == "passed")' \
       "$(log_of "$second").json" >/dev/null 2>&1 || continue
-    flaky+=("${test//\\/}") # the runner's file has a backslash before each quote
+    flaky+=("$test")
     passed=$((passed + 1)) failed=$((failed - 1))
   done
   # The other cases of a theory ran again too.
   while IFS= read -r test; do
-    printf 'Failed in the second run: %s\n' "${test//\\/}"
+    printf 'Failed in the second run: %s\n' "$test"
     printf '%s\n' "${failures[@]}" | grep -qxF -- "$test" || failed=$((failed + 1))
   done < <(jq -r '.results.tests[] | select(.status == "failed") | .name' "$(log_of "$second").json" 2>/dev/null)
 }

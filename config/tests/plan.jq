@@ -98,7 +98,7 @@ def options:
   if $run == "quick" then []
   elif $run != "pattern" and .part == "histories" then ["-explicit", "only"]
   elif threads > 1 then ["-maxThreads", "\(threads)"]
-  else ["-parallel", "none"]
+  else ["-parallelMode", "none"]
   end;
 
 # How many groups may run while this one does. With more than two rings at a time, servers miss their deadlines.

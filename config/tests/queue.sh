@@ -11,8 +11,7 @@ all_tests() {
     "$program" -noColor -noLogo -preEnumerateTheories -list full/json >"${lists[-1]}.$$" || return
     mv -- "${lists[-1]}.$$" "${lists[-1]}"
   done
-  # Some names have halves of surrogate pairs, which jq refuses.
-  sed -E 's/\\u[Dd][89A-Fa-f][0-9A-Fa-f]{2}/\\uFFFD/g' "${lists[@]}" | jq --slurp --compact-output add
+  mend_json "${lists[@]}" | jq --slurp --compact-output add
 }
 
 plan() {
