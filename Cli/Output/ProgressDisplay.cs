@@ -27,7 +27,8 @@ internal static class ProgressDisplay
 
     private static async Task<T> AnimatedAsync<T>(TextWriter error, Func<IRingProgress, Task<T>> work)
     {
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(error) });
+        // By itself, the library does not animate if the input or the output is redirected.
+        var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(error), Interactive = InteractionSupport.Yes });
         var clock = Stopwatch.StartNew();
         string? running = null;
         var began = TimeSpan.Zero;

@@ -64,7 +64,8 @@ internal static class TransferDisplay
         Stopwatch clock
     )
     {
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(error) });
+        // By itself, the library does not animate if the input or the output is redirected.
+        var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(error), Interactive = InteractionSupport.Yes });
         await console
             .Progress()
             .AutoClear(true)
