@@ -52,6 +52,9 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
             // BREACH does not apply: the only secrets in a page are its tokens, which change after a few responses (ReusedTokens).
             o.EnableForHttps = true;
             o.MimeTypes = CompressedTypes;
+            // The default list begins with Zstandard, at a level that is not its fastest.
+            o.Providers.Add<BrotliCompressionProvider>();
+            o.Providers.Add<GzipCompressionProvider>();
         });
         services.Configure<BrotliCompressionProviderOptions>(o => o.Level = CompressionLevel.Fastest);
         services.Configure<GzipCompressionProviderOptions>(o => o.Level = CompressionLevel.Fastest);
