@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Security.Cryptography;
@@ -127,7 +128,7 @@ internal static partial class HashForms
     private static int Number(Match form, string group) => int.Parse(form.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
 
     private static byte[]? Unpadded(string base64) =>
-        base64.Length % 4 == 1 ? null : Convert.FromBase64String(base64.PadRight((base64.Length + 3) / 4 * 4, '='));
+        base64.PadRight((base64.Length + 3) / 4 * 4, '=') is var padded && Base64.IsValid(padded) ? Convert.FromBase64String(padded) : null;
 
     [GeneratedRegex(@"\A\$2[aby]\$(?<cost>[0-9]{2})\$[./A-Za-z0-9]{53}\z")]
     private static partial Regex BcryptForm();

@@ -36,6 +36,7 @@ public sealed class OldPasswordTests
     [InlineData("phpbb:$argon2id$v=19$m=4194304,t=1,p=1$c2l4dGVlbiBieXRl$c2l4dGVlbiBieXRlIHNsdA")]
     [InlineData("phpbb:$argon2id$v=19$m=65536,t=99,p=1$c2l4dGVlbiBieXRl$c2l4dGVlbiBieXRlIHNsdA")]
     [InlineData("phpbb:$argon2id$v=19$m=65536,t=1,p=0$c2l4dGVlbiBieXRl$c2l4dGVlbiBieXRlIHNsdA")]
+    [InlineData("phpbb:$argon2id$v=19$m=64,t=1,p=1$c2l4dGVlbiBieXRl$c2l4dGVlbiBieXRlIHNsdB")]
     [InlineData("bcrypt:$2y$31$abcdefghijklmnopqrstuuPp7HPfoAs8I2dCQCQ/fW7zEJv8I8C8e")]
     [InlineData("bcrypt:$2y$04$abcdefghijklmnopqrstuu")]
     [InlineData("pbkdf2-sha256:99999999:salt:0000000000000000000000000000000000000000000000000000000000000000")]
