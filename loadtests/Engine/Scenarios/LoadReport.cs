@@ -62,7 +62,12 @@ public sealed record LoadReport(string Name, Provenance Provenance, BoardLoadRes
     {
         Directory.CreateDirectory(folder);
         // A spreadsheet would run a name that begins with = as a formula.
-        var format = new CsvWriterOptions { Injection = CsvInjection.Escape, NewLine = "\n" };
+        var format = new CsvWriterOptions
+        {
+            Injection = CsvInjection.Escape,
+            NewLine = "\n",
+            ShouldQuote = (name, _, _, _) => name is [' ', ..] or [.., ' '],
+        };
         using var file = new StreamWriter(Path.Combine(folder, Name + ".csv"));
         file.Write($"{kind},requests,per_second,ok,pending,rejected,failed,wrong,median_ms,p95_ms,p99_ms,slowest_ms\n");
         using var csv = CsvWriter.Create(file, format);
