@@ -12,7 +12,7 @@ internal static partial class MailDate
     {
         // In 2000, some programs wrote the year as 100.
         text = YearFrom1900().Replace(text.Trim(), year => $"{year.Groups[1].Value} 20{year.Groups[2].Value} ");
-        if (DateUtils.TryParse(text, out var time))
+        if (Standard(text) is { } time)
             return time;
         // "Mon Jan  5 10:00:00 2004"
         if (MboxReader.TimeOf(text) is { } marked)
@@ -21,6 +21,23 @@ internal static partial class MailDate
         const DateTimeStyles utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal | DateTimeStyles.AllowWhiteSpaces;
         return Year().IsMatch(text) && DateTime.TryParse(text, CultureInfo.InvariantCulture, utc, out var other) ? other : null;
     }
+
+    /// <summary>
+    /// Reads the forms that MimeKit knows. Ids of posts depend on the time, so it must not change with the library: a zone, AM and PM count
+    /// only in capitals, and a zone can have 60 minutes or more.
+    /// </summary>
+    public static DateTimeOffset? Standard(string text)
+    {
+        text = ZoneWord().Replace(text, word => word.Value.Any(char.IsLower) ? "?" : word.Value);
+        text = ZoneOverAnHour().Replace(text, zone => $"{int.Parse(zone.Value, CultureInfo.InvariantCulture) - 60 + 100:D4}");
+        return DateUtils.TryParse(text, out var time) ? time : null;
+    }
+
+    [GeneratedRegex(@"\b(?:[a-z]|[ap]m|utc?|gmt|[ecmp][sd]t|[jk]st)\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, 1000)]
+    private static partial Regex ZoneWord();
+
+    [GeneratedRegex(@"(?:\b(?:0[0-9]|1[0-3])|(?<=\s[+-])[0-9]?)[6-9][0-9]\b", RegexOptions.CultureInvariant, 1000)]
+    private static partial Regex ZoneOverAnHour();
 
     [GeneratedRegex(@"\b(19|20)\d\d\b", RegexOptions.CultureInvariant, 1000)]
     private static partial Regex Year();

@@ -53,19 +53,19 @@ internal sealed record MailHeaders(
     public static MailHeaders Of(RawMail mail, DateTimeOffset? previous, DateTimeOffset now, MailRules rules)
     {
         using var stream = Streams.Of(mail.Bytes);
-        var headers = HeaderList.Load(stream);
+        var headers = HeaderList.Load(MailParser.Options, stream);
         if (headers.Count == 0)
             throw new FormatException("The email has no headers.");
         if (!headers.Contains(HeaderId.From) && !headers.Contains(HeaderId.Date) && !headers.Contains(HeaderId.Subject))
             throw new FormatException("The email has no From, Date or Subject header.");
         var id = IdsIn(headers[HeaderId.MessageId]) is [var first, ..] ? first : null;
         if (rules == MailRules.First)
-            id = MimeUtils.ParseMessageId(headers[HeaderId.MessageId] ?? "");
+            id = MimeUtils.ParseMessageId(headers[HeaderId.MessageId]?.Trim() ?? "");
         // Some programs name several emails in In-Reply-To, or the address of the author before the id. The first known one counts.
         var references = IdsIn(headers[HeaderId.References]).Concat(IdsIn(headers[HeaderId.InReplyTo]).Take(3).Reverse()).ToList();
         if (references.Count > MaxReferences)
             references = [references[0], .. references[^(MaxReferences - 1)..]];
-        var (time, note) = TimeOf(headers, mail, previous, now, rules == MailRules.First ? StandardDate : MailDate.Of);
+        var (time, note) = TimeOf(headers, mail, previous, now, rules == MailRules.First ? MailDate.Standard : MailDate.Of);
         var key = string.IsNullOrEmpty(id) ? HashOf(mail.Bytes.Span) : id;
         var sender = SenderInIds.Of(headers);
         return new(
@@ -84,8 +84,6 @@ internal sealed record MailHeaders(
         };
 
         string KeyWith(string from) => $"{key} {MailThreads.Hash($"{from} {(note is null ? time.ToUnixTimeSeconds() : 0)}")}";
-
-        static DateTimeOffset? StandardDate(string text) => DateUtils.TryParse(text, out var parsed) ? parsed : null;
     }
 
     /// <summary>The key of an email without a Message-ID.</summary>
@@ -96,6 +94,7 @@ internal sealed record MailHeaders(
     {
         if (string.IsNullOrWhiteSpace(header))
             return [];
+        header = header.Trim();
         List<string> ids = [.. MimeUtils.EnumerateReferences(header).Where(id => id.Length > 0)];
         return ids.Count > 0
             ? ids
@@ -137,7 +136,7 @@ internal sealed record MailHeaders(
             : previous is { } before ? (before, $"{why}, so the time of the previous email is used")
             : (DateTimeOffset.UnixEpoch, $"{why}, so 1970 is used");
 
-        DateTimeOffset? Parsed(string? text) => dateOf(text ?? "") is { } time && IsPossible(time) ? time.ToUniversalTime() : null;
+        DateTimeOffset? Parsed(string? text) => dateOf(text?.Trim() ?? "") is { } time && IsPossible(time) ? time.ToUniversalTime() : null;
 
         bool IsPossible(DateTimeOffset time) => time >= DateTimeOffset.UnixEpoch && time <= now;
     }

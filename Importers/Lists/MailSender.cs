@@ -62,7 +62,7 @@ internal sealed partial record MailSender(
         var list = MailCharset.Addresses(headers, header);
         if (text.Length <= MaxText && InBrackets().Match(text) is { Success: true } hidden)
             return [(hidden.Groups[1].Value, text[..hidden.Index])];
-        return list?.Mailboxes.Select(m => (m.Address, MailLine.Cut(MailLine.Of(m.Name), MaxText))) ?? [];
+        return list?.Mailboxes.Select(m => (m.GetAddress(idnEncode: false), MailLine.Cut(MailLine.Of(m.Name), MaxText))) ?? [];
     }
 
     public static MailPerson PersonOf((string Address, string Name) written)

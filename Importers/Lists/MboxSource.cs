@@ -213,7 +213,7 @@ internal sealed class MboxSource(
 
     private static ParserOptions MakeOptions()
     {
-        var options = ParserOptions.Default.Clone();
+        var options = MailParser.Options.Clone();
         options.MaxMimeDepth = 64;
         return options;
     }

@@ -21,8 +21,10 @@ internal static partial class SenderInIds
     {
         var from = headers.FirstOrDefault(h => h.Id == HeaderId.From) ?? headers.FirstOrDefault(h => h.Id == HeaderId.Sender);
         var mailbox =
-            from is not null && InternetAddressList.TryParse(BytesOf(from), out var list) ? list.Mailboxes.FirstOrDefault() : null;
-        if (mailbox?.Address?.Trim().ToLowerInvariant() is { Length: > 0 } address)
+            from is not null && InternetAddressList.TryParse(MailParser.Options, BytesOf(from), out var list)
+                ? list.Mailboxes.FirstOrDefault()
+                : null;
+        if (mailbox?.GetAddress(idnEncode: false).Trim().ToLowerInvariant() is { Length: > 0 } address)
             return address;
         var name = MailLine.Of(mailbox?.Name).Trim('"', '\'', ' ');
         return name.Length == 0 || name.Contains('@', StringComparison.Ordinal) ? "name:unknown" : $"name:{name}";
@@ -43,7 +45,7 @@ internal static partial class SenderInIds
         var raw = from.RawValue.AsSpan();
         // Web archives use the form "ann at example.org (Ann)".
         if (!raw.Contains((byte)'@'))
-            return Encoding.UTF8.GetBytes(Disguised().Replace(from.Value, "$1@$2", 1));
+            return Encoding.UTF8.GetBytes(Disguised().Replace(from.Value.Trim(), "$1@$2", 1));
         var isJapanese = raw.IndexOf("\e$B"u8) >= 0 || raw.IndexOf("\e$@"u8) >= 0;
         return isJapanese ? Encoding.Convert(Encoding.GetEncoding(Iso2022Jp), Encoding.UTF8, from.RawValue) : from.RawValue;
     }

@@ -11,7 +11,7 @@ internal static partial class HtmlReader
     public static void Read(MarkupTree tree, string html, Action<string> readText)
     {
         using var reader = new StringReader(html);
-        var tokens = new HtmlTokenizer(reader) { DecodeCharacterReferences = true };
+        var tokens = new HtmlTokenizer(reader) { DecodeCharacterReferences = true, ScriptingEnabled = true };
         while (tokens.ReadNextToken(out var token))
         {
             if (token is HtmlTagToken tag)

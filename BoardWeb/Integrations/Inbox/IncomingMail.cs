@@ -81,7 +81,7 @@ public sealed record IncomingMail(MimeMessage Message, ArrivedMail Arrived)
         using var hash = SHA256.Create();
         using (var stream = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
         {
-            stream.Write(Encoding.UTF8.GetBytes(string.Join('\n', OfIdentity.Select(name => message.Headers[name]))));
+            stream.Write(Encoding.UTF8.GetBytes(string.Join('\n', OfIdentity.Select(name => message.Headers[name]?.Trim()))));
             foreach (var part in message.BodyParts)
                 part.WriteTo(stream, contentOnly: true);
         }

@@ -40,7 +40,7 @@ public sealed class Mailbox : IDisposable
     public async Task<IncomingMail> ReadHeadersAsync(ArrivedMail mail, CancellationToken cancel)
     {
         using var headers = await New.GetStreamAsync(mail.Id, "HEADER", cancel);
-        return new(await MimeMessage.LoadAsync(headers, cancel), mail);
+        return new(await MimeMessage.LoadAsync(MailParser.Options, headers, cancel), mail);
     }
 
     public Task MoveAsync(ArrivedMail mail, CancellationToken cancel) => New.MoveToAsync(mail.Id, _handled, cancel);
@@ -78,6 +78,7 @@ public sealed class Mailbox : IDisposable
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(DownloadTakes);
-        return new(await folder.GetMessageAsync(mail.Id, limit.Token), mail);
+        using var bytes = await folder.GetStreamAsync(mail.Id, limit.Token);
+        return new(await MimeMessage.LoadAsync(MailParser.Options, bytes, limit.Token), mail);
     }
 }

@@ -18,7 +18,7 @@ public static class MailCharset
 
     /// <summary>The addresses in a header; null if it cannot be read.</summary>
     public static InternetAddressList? Addresses(HeaderList headers, Header header) =>
-        InternetAddressList.TryParse(InUtf8(headers, header), out var list) ? list : null;
+        InternetAddressList.TryParse(MailParser.Options, InUtf8(headers, header), out var list) ? list : null;
 
     private static byte[] InUtf8(HeaderList headers, Header header)
     {

@@ -53,12 +53,9 @@ public static class MailParts
                 foreach (var part in parts)
                     Collect(part, found, prefersHtml, depth + 1);
                 break;
-            case TnefPart outlook when Converted(outlook) is { } inner:
-                if (!found.Exists(IsText))
-                    Collect(inner.Body, found, prefersHtml, depth + 1);
-                else
-                    foreach (var attachment in inner.Attachments)
-                        Collect(attachment, found, prefersHtml, depth + 1);
+            case TnefPart outlook when WinmailParts.Of(outlook, withText: !found.Exists(IsText)) is { } inner:
+                foreach (var part in inner)
+                    Collect(part, found, prefersHtml, depth + 1);
                 break;
             case MessagePart or MimePart:
                 found.Add(entity);
@@ -80,26 +77,4 @@ public static class MailParts
             Multipart parts => parts.Any(p => Holds(p, text, depth + 1)),
             _ => false,
         };
-
-    /// <summary>The contents of the format of Outlook; null if they cannot be read.</summary>
-    private static MimeMessage? Converted(TnefPart part)
-    {
-        try
-        {
-            using var contents = part.LoadTnefMessage();
-            return contents.ConvertToMime().Message;
-        }
-        catch (Exception e)
-            when (e
-                    is TnefException
-                        or FormatException
-                        or NotSupportedException
-                        or ArgumentException
-                        or InvalidOperationException
-                        or IOException
-            )
-        {
-            return null;
-        }
-    }
 }

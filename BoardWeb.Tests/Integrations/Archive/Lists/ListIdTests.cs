@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Connect.Importers.Lists;
+using Connect.Importers.Transfer;
 using Xunit;
 using static Connect.BoardWeb.Tests.Integrations.Archive.Lists.ListArchive;
 
@@ -80,6 +82,39 @@ public sealed class ListIdTests : IDisposable
         Assert.Equal(earlier.Select(post => (post.Id, post.Topic)), items.Posts.Select(post => (post.Id, post.Topic)));
         Assert.All(items.ByType["topic"], topic => Assert.Contains(earlier, post => post.Topic == (Guid)topic["id"]!));
         Assert.All(items.ByType["account"], account => Assert.Contains(earlier, post => post.Author == (Guid)account["id"]!));
+    }
+
+    [Theory]
+    [InlineData("10:00:00 EST", "15:00")]
+    [InlineData("10:00:00 est", "10:00")]
+    [InlineData("10:00:00 PM +0100", "21:00")]
+    [InlineData("10:00:00 pm +0100", "10:00")]
+    [InlineData("10:00:00 +0060", "09:00")]
+    [InlineData("10:00:00 -360", "14:00")]
+    public void The_time_in_an_id_stays_the_same(string written, string utc)
+    {
+        var time = DateTimeOffset.Parse($"2004-01-05T{utc}Z", CultureInfo.InvariantCulture);
+        var post = Assert.Single(_archive.Read(Dated(1, $"Mon, 5 Jan 2004 {written}")).Posts);
+        Assert.Equal(MailThreads.InChannel(DerivedId.Of(time, "mail", "1@x"), time, Channel), post.Id);
+    }
+
+    [Theory]
+    [InlineData("root (Charlie Root)", "root")]
+    [InlineData("Ann <ann@xn--bcher-kva.example>", "ann@bücher.example")]
+    public void The_sender_in_an_id_stays_the_same(string from, string address)
+    {
+        var time = new DateTimeOffset(2004, 1, 5, 10, 2, 0, TimeSpan.Zero);
+        var key = $"1@x {MailThreads.Hash($"{address} {time.ToUnixTimeSeconds()}")}";
+        var post = _archive.Read(Email(1), WithFirstId(2, from)).Post("Mail 2");
+        Assert.Equal(MailThreads.InChannel(DerivedId.Of(time, "mail", key), time, Channel), post.Id);
+        Assert.Equal(ListItems.Account(address), post.Author);
+    }
+
+    [Fact]
+    public void An_email_with_a_very_long_header_is_imported()
+    {
+        var to = string.Join(",\n ", Enumerable.Range(0, 3000).Select(number => $"reader{number}@example.org"));
+        Assert.Equal(["Mail 1"], _archive.Read(Email(1, more: $"To: {to}\n")).Bodies);
     }
 
     private static string Without(string mail, string header) => Regex.Replace(mail, $"(?m)^{header}: .*\n", "");

@@ -1,4 +1,5 @@
 using System.Text;
+using Connect.Node.Mail;
 using MimeKit;
 
 namespace Connect.BoardWeb.Tests.Integrations.Mail.Received;
@@ -46,6 +47,6 @@ internal static class Mails
     public static MimeMessage Parse(string source)
     {
         using var stream = new MemoryStream(Encoding.UTF8.GetBytes(source));
-        return MimeMessage.Load(stream);
+        return MimeMessage.Load(MailParser.Options, stream);
     }
 }
