@@ -77,7 +77,10 @@ internal sealed class ContinuousBackup(TextWriter log) : IRingProgress
             }
             catch (Exception e) when (!cancel.IsCancellationRequested && backup._fault is null)
             {
-                await backup.Log.WriteLineAsync($"The notes about takeovers in the target cannot be read or written: {e.Message}");
+                await backup.Log.WriteLineAsync(
+                    $"The notes about takeovers in the target cannot be read or written: {e.Message}",
+                    CancellationToken.None
+                );
             }
         }
 
@@ -123,7 +126,10 @@ internal sealed class ContinuousBackup(TextWriter log) : IRingProgress
                 fault = $"The target is full. Free some space, or delete old backups with: connect backup --prune --keep N. {fault}";
         }
         if (fault != _fault && !cancel.IsCancellationRequested)
-            await log.WriteLineAsync(fault is null ? "The continuous backup works again." : $"The continuous backup fails: {fault}");
+            await log.WriteLineAsync(
+                fault is null ? "The continuous backup works again." : $"The continuous backup fails: {fault}",
+                CancellationToken.None
+            );
         _fault = fault;
     }
 }

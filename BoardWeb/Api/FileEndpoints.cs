@@ -24,9 +24,9 @@ internal static class FileEndpoints
                     operation.RequestBody = new OpenApiRequestBody
                     {
                         Required = true,
-                        Content = new Dictionary<string, OpenApiMediaType>
+                        Content = new Dictionary<string, IOpenApiMediaType>
                         {
-                            ["multipart/form-data"] = new()
+                            ["multipart/form-data"] = new OpenApiMediaType
                             {
                                 Schema = new OpenApiSchema
                                 {
@@ -35,7 +35,7 @@ internal static class FileEndpoints
                                     Required = new HashSet<string> { "file" },
                                 },
                             },
-                            ["application/octet-stream"] = new() { Schema = file },
+                            ["application/octet-stream"] = new OpenApiMediaType { Schema = file },
                         },
                     };
                     return Task.CompletedTask;

@@ -39,7 +39,10 @@ internal static class UploadEndpoints
                     operation.RequestBody = new OpenApiRequestBody
                     {
                         Required = true,
-                        Content = new Dictionary<string, OpenApiMediaType> { ["application/octet-stream"] = new() { Schema = bytes } },
+                        Content = new Dictionary<string, IOpenApiMediaType>
+                        {
+                            ["application/octet-stream"] = new OpenApiMediaType { Schema = bytes },
+                        },
                     };
                     return Task.CompletedTask;
                 }

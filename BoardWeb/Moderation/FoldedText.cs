@@ -61,7 +61,7 @@ public static class FoldedText
             if (IsOwnWord(rune))
                 Space(folded);
             // Convert to upper case first, because some letters have two lower-case forms.
-            folded.Append(Rune.ToLowerInvariant(Rune.ToUpperInvariant(rune)).ToString());
+            folded.Append(Rune.ToLowerInvariant(Rune.ToUpperInvariant(rune)));
             if (IsOwnWord(rune))
                 Space(folded);
         }

@@ -35,8 +35,8 @@ internal static class BackupJobVerb
                     return ExitCodes.Failed;
                 var answer = await job;
                 if (answer.Fault is { } fault)
-                    await parse.InvocationConfiguration.Error.WriteLineAsync($"Backup job {order.Work}: {fault}");
-                await parse.InvocationConfiguration.Output.WriteLineAsync(DaemonJson.Write(answer).ToJsonString());
+                    await parse.InvocationConfiguration.Error.WriteLineAsync($"Backup job {order.Work}: {fault}", CancellationToken.None);
+                await parse.InvocationConfiguration.Output.WriteLineAsync(DaemonJson.Write(answer).ToJsonString(), CancellationToken.None);
                 return ExitCodes.Done;
             }
         );

@@ -159,7 +159,7 @@ internal static class BackupVerb
         if (parse.GetValue<bool>("--json"))
             Terminal.WriteJson(output, DaemonJson.Write(new { rings }));
         else
-            await output.WriteLineAsync(string.Join('\n', lines));
+            await output.WriteLineAsync(string.Join('\n', lines), CancellationToken.None);
         if (rings.Find(ring => ring.Damaged) is { } damaged)
             throw new BackupException($"Files of the ring {damaged.Ring} are missing or damaged. The list names them.");
         return ExitCodes.Done;

@@ -90,9 +90,9 @@ internal static class ExportVerb
                 );
                 if (mbox)
                     return ExitCodes.Done;
-                await parse.InvocationConfiguration.Error.WriteLineAsync(LeftOut);
+                await parse.InvocationConfiguration.Error.WriteLineAsync(LeftOut, CancellationToken.None);
                 foreach (var warning in ExportCheck.Lacks(LastLine(tail)))
-                    await parse.InvocationConfiguration.Error.WriteLineAsync($"Warning: {warning}");
+                    await parse.InvocationConfiguration.Error.WriteLineAsync($"Warning: {warning}", CancellationToken.None);
                 return ExitCodes.Done;
             }
         );

@@ -69,7 +69,10 @@ internal static class FilesVerb
                 else
                     Write(output, result, to, isDry);
                 foreach (var member in members.Where(member => to == ToDatabase && member.FreeBytes is null))
-                    await error.WriteLineAsync($"The free space of {member.Node} was not checked, because it has no database:dataFolder.");
+                    await error.WriteLineAsync(
+                        $"The free space of {member.Node} was not checked, because it has no database:dataFolder.",
+                        CancellationToken.None
+                    );
                 return result.Left == 0 ? ExitCodes.Done : ExitCodes.Failed;
             }
         );

@@ -129,7 +129,8 @@ internal sealed class ForumImport
         {
             await error.WriteLineAsync(
                 $"{move.Report.Written:N0} objects were imported and are kept. "
-                    + "Run the same command again to continue; nothing is imported twice."
+                    + "Run the same command again to continue; nothing is imported twice.",
+                CancellationToken.None
             );
             throw;
         }

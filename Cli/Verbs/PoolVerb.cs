@@ -156,7 +156,7 @@ internal static class PoolVerb
                 var (answer, fault) = (await daemon.PostAsync("/v1/pools", order, cancel)).Read<ConsoleAnswer>();
                 if (answer is not null)
                     return OperatorAction.Write(parse, options, DaemonJson.Write(answer));
-                await parse.InvocationConfiguration.Error.WriteLineAsync($"connect: {fault}");
+                await parse.InvocationConfiguration.Error.WriteLineAsync($"connect: {fault}", CancellationToken.None);
                 return ExitCodes.Failed;
             }
         );

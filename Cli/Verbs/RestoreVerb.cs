@@ -131,11 +131,11 @@ internal static class RestoreVerb
     /// <summary>The restore is complete without traffic too. The operator may have stopped the load balancer on purpose.</summary>
     private static async Task WaitForTrafficAsync(string node, TextWriter error, CancellationToken cancel)
     {
-        await error.WriteLineAsync($"Waiting up to {TrafficTimeout.TotalSeconds:0} s until {node} gets traffic.");
+        await error.WriteLineAsync($"Waiting up to {TrafficTimeout.TotalSeconds:0} s until {node} gets traffic.", CancellationToken.None);
         try
         {
             await new MachineReadiness(node, SilentProgress.Instance).WaitAsync(TrafficTimeout, cancel);
-            await error.WriteLineAsync($"{node} is ready.");
+            await error.WriteLineAsync($"{node} is ready.", CancellationToken.None);
         }
         catch (SettingsException e)
         {

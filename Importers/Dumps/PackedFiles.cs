@@ -97,7 +97,7 @@ internal static class PackedFiles
     private static DumpException Damaged(string file, string kind) =>
         new($"{file} is damaged, or uses a rare form of {kind}. Copy the file again, or unpack it first.");
 
-    /// <summary>Verifies the checksum, which <see cref="ZipArchive"/> ignores.</summary>
+    /// <summary>Verifies the checksum. <see cref="ZipArchive"/> does not if an entry ends early.</summary>
     private sealed class ZipContent(ZipArchiveEntry entry, string file) : ForwardStream
     {
         private readonly Crc32 _checksum = new();

@@ -55,7 +55,7 @@ internal static class ReleasePagesVerb
                 }
                 catch (MeasurementException e) when (!cancel.IsCancellationRequested)
                 {
-                    await Console.Error.WriteLineAsync(e.Message);
+                    await Console.Error.WriteLineAsync(e.Message, cancel);
                     failures.Add($"the board with {size.Posts:n0} posts has failed");
                 }
             }

@@ -30,8 +30,9 @@ internal static class Runner
             // Ctrl-C also reaches child processes, which then fail in their own ways.
             await Console.Error.WriteLineAsync(
                 cancel.IsCancellationRequested ? "Interrupted. The result of this run was not written."
-                : e is MeasurementException or FileNotFoundException ? e.Message
-                : e.ToString()
+                    : e is MeasurementException or FileNotFoundException ? e.Message
+                    : e.ToString(),
+                CancellationToken.None
             );
             return NoValidResult;
         }
@@ -41,7 +42,7 @@ internal static class Runner
     {
         if (measurement.WrongUsage?.Invoke(run) is { } fault)
         {
-            await Console.Error.WriteLineAsync(fault);
+            await Console.Error.WriteLineAsync(fault, CancellationToken.None);
             return WrongUsage;
         }
         await measurement.Site.AroundAsync(run, MeasureAsync, cancel);

@@ -40,14 +40,14 @@ public sealed class RunSeries(TextWriter progress)
     public async Task<T?> TryAsync<T>(string name, Func<Task<T>> run, CancellationToken cancel)
         where T : class
     {
-        await progress.WriteLineAsync($"{DateTime.Now:HH:mm:ss} {name}");
+        await progress.WriteLineAsync($"{DateTime.Now:HH:mm:ss} {name}", cancel);
         try
         {
             return await run();
         }
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
-            await progress.WriteLineAsync($"  failed: {e}");
+            await progress.WriteLineAsync($"  failed: {e}", cancel);
             _failures.Enqueue($"{name} failed: {e.Message.Split('\n')[0].TrimEnd('.', ':')}");
             return null;
         }

@@ -78,7 +78,7 @@ public sealed partial record TagName
             else if (!isGap && (UserText.IsInvisible(rune.ToString()) || (rune.Value == '#' && text.Length == 0)))
                 continue;
             else if (!isGap && (IsLetter(rune) || IsIn(Signs + Separators, rune)))
-                text.Append(rune.ToString());
+                text.Append(rune);
             else
             {
                 refused ??= isGap ? null : rune;
@@ -103,7 +103,7 @@ public sealed partial record TagName
             else if (!FoldedLetters.IsAccent(rune) && !IsIn(Joiners, rune))
             {
                 // Version 1.10 is not version 11.0.
-                key.Append(isSeparated && char.IsDigit(last) && Rune.IsDigit(rune) ? "." : "").Append(rune.ToString());
+                key.Append(isSeparated && char.IsDigit(last) && Rune.IsDigit(rune) ? "." : "").Append(rune);
                 isSeparated = false;
             }
         }

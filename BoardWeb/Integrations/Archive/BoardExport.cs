@@ -117,7 +117,7 @@ public sealed class BoardExport(
             which += $" AND {present.Contain(table)} AND {duplicates.Lacks(table)}";
             for (Guid? next = Guid.Empty; next is { } after; )
                 next = await CopyAsync(c => Page(c, table, which, after, author));
-            if (table == CoreTables.Topic && (author is null || onlyShared || mergedParts.Any()))
+            if (table == CoreTables.Topic && (author is null || onlyShared || mergedParts.Count > 0))
                 await DuplicatesAsync();
         }
         foreach (var part in author is null ? parts : [])

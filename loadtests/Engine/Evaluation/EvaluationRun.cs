@@ -66,7 +66,7 @@ public sealed class EvaluationRun(int port, EvaluationPlan plan, TextWriter outp
                 // A node that was killed has lost its optimized code.
                 foreach (var figure in figures.Where(f => f.Rings.Contains(nodes)).OrderBy(f => f.StopsNode))
                 {
-                    await output.WriteLineAsync($"{figure.Name}: {figure.Description}");
+                    await output.WriteLineAsync($"{figure.Name}: {figure.Description}", CancellationToken.None);
                     var length = plan.LengthOf(figure);
                     var unthrottled = figure.AlsoUnthrottled ? await MeasureAsync(figure, board, shares: null, length, stop) : null;
                     if (unthrottled is not null && slap is not null)
@@ -74,7 +74,7 @@ public sealed class EvaluationRun(int port, EvaluationPlan plan, TextWriter outp
                     runs.Add(await MeasureAsync(figure, board, shares, length, stop) with { Unthrottled = unthrottled });
                     if (!figure.SendsSql || slap is null)
                         continue;
-                    await output.WriteLineAsync($"{figure.Name}: the same clients send SQL with {slap.Path}.");
+                    await output.WriteLineAsync($"{figure.Name}: the same clients send SQL with {slap.Path}.", CancellationToken.None);
                     runs[^1] = runs[^1] with { Sql = await SqlRun.RunAsync(slap, figure, ring, shares, stop) };
                 }
             }
@@ -111,7 +111,7 @@ public sealed class EvaluationRun(int port, EvaluationPlan plan, TextWriter outp
     {
         var nodes = board.Ring!.Nodes.Count;
         var refusals = new List<Refusal>();
-        await output.WriteLineAsync($"Warming up the nodes for {(plan.WarmUp * nodes).TotalSeconds:0} s");
+        await output.WriteLineAsync($"Warming up the nodes for {(plan.WarmUp * nodes).TotalSeconds:0} s", CancellationToken.None);
         foreach (var (people, length) in plan.WarmUpsOf(nodes))
         {
             var result = await BoardLoad.RunAsync(
@@ -137,7 +137,7 @@ public sealed class EvaluationRun(int port, EvaluationPlan plan, TextWriter outp
     /// <summary>All loads read the topics that the ring has at its start, although each one adds a topic to the front page.</summary>
     private async Task<LoadTarget> StartAsync(int nodes, CancellationToken cancel)
     {
-        await output.WriteLineAsync($"Starting a ring of {nodes} in {_folder}");
+        await output.WriteLineAsync($"Starting a ring of {nodes} in {_folder}", CancellationToken.None);
         await ConnectAsync(cancel, "up", "--nodes", $"{nodes}", "--port", $"{port}", "--demo", "--detach");
         var ring = RingUnderTest.Open(_folder);
         using var guest = new Browser(ring.BoardUrl, CommandTimeout);
@@ -149,7 +149,7 @@ public sealed class EvaluationRun(int port, EvaluationPlan plan, TextWriter outp
     {
         foreach (var node in RingUnderTest.Open(_folder).Nodes.Skip(nodes).Reverse())
         {
-            await output.WriteLineAsync($"Removing {node.Name} from the ring");
+            await output.WriteLineAsync($"Removing {node.Name} from the ring", CancellationToken.None);
             await ConnectAsync(cancel, "leave", node.Name, "--yes");
         }
         return RingUnderTest.Open(_folder);

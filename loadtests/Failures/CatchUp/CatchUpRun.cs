@@ -29,7 +29,7 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
         var killedAt = Clock.Now;
         foreach (var process in processes)
             process.Send(KillSignal.Kill);
-        await progress.WriteLineAsync($"{victim.Name} is killed; it starts again in {options.Away.TotalMinutes:0.#} minutes");
+        await progress.WriteLineAsync($"{victim.Name} is killed; it starts again in {options.Away.TotalMinutes:0.#} minutes", cancel);
         await AwayAsync(ledger, killedAt, cancel);
 
         var machineBefore = ProcessorUse.LoadAverage();
@@ -81,7 +81,8 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
                 await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(left)), cancel);
             await progress.WriteLineAsync(
                 $"away for {Clock.Milliseconds(killedAt, Clock.Now) / 60000:0.0} minutes: {ledger.Acknowledged.Count} posts "
-                    + $"acknowledged, {ledger.Failed.Count} requests failed, load average {ProcessorUse.LoadAverage():0.0}"
+                    + $"acknowledged, {ledger.Failed.Count} requests failed, load average {ProcessorUse.LoadAverage():0.0}",
+                cancel
             );
         }
     }
@@ -137,7 +138,8 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
                     told = sample.At;
                     await progress.WriteLineAsync(
                         $"{sample.At, 6:0.0} s: {sample.State?.Word() ?? "no answer"}, "
-                            + $"{held} posts, {Math.Max(0, acknowledged - held)} behind"
+                            + $"{held} posts, {Math.Max(0, acknowledged - held)} behind",
+                        cancel
                     );
                 }
             }

@@ -49,7 +49,10 @@ internal sealed class ReturnRun(RingUnderTest ring, IReadOnlyDictionary<string, 
             await daemons.HealthyAsync(Patience, cancel);
             var found = await ReturnAsync(kind, ring[node], posts, cancel);
             returns.Add(found);
-            await progress.WriteLineAsync($"  {kind}, {node}: traffic after {found.Traffic:0.00} s, longest wait {found.Wait:0.00} s");
+            await progress.WriteLineAsync(
+                $"  {kind}, {node}: traffic after {found.Traffic:0.00} s, longest wait {found.Wait:0.00} s",
+                cancel
+            );
         }
         await daemons.HealthyAsync(Patience, cancel);
         return new(name, returns, await LedgerCheck.RunAsync(ring, topic.Id, _ledger, Patience, cancel));

@@ -89,7 +89,7 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
         try
         {
             var state = await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
-            await progress.WriteLineAsync(FailoverReport.Headings);
+            await progress.WriteLineAsync(FailoverReport.Headings, cancel);
             for (var number = 1; number <= options.Rounds; number++)
             {
                 var victim = state.Ring.Order[(number - 1) % state.Ring.Order.Count];
@@ -100,13 +100,13 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
                 state = await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
                 rounds[^1] = round = round with { HealedSeconds = Clock.Milliseconds(began, Clock.Now) / 1000 };
                 var doubt = round.SourceProven ? "" : " | SOURCE NOT PROVEN";
-                await progress.WriteLineAsync(FailoverReport.Row(round) + doubt);
+                await progress.WriteLineAsync(FailoverReport.Row(round) + doubt, cancel);
             }
             return "";
         }
         catch (MeasurementException e)
         {
-            await progress.WriteLineAsync(e.Message);
+            await progress.WriteLineAsync(e.Message, cancel);
             return e.Message;
         }
     }

@@ -59,7 +59,7 @@ public sealed class FreezeRun(RingUnderTest ring, IReadOnlyDictionary<string, st
         await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
         var client = new PostingClient(http, topic.Id, _ledger);
         var (posts, repeated) = await FloodAsync(client, warmUp, measured, cancel);
-        await progress.WriteLineAsync($"{posts / measured.TotalSeconds:0} posts a second; {repeated} of {posts} were repeated");
+        await progress.WriteLineAsync($"{posts / measured.TotalSeconds:0} posts a second; {repeated} of {posts} were repeated", cancel);
 
         // The full load has compiled only the code of posts.
         for (var page = 0; page < WarmUpPages; page++)
@@ -81,7 +81,8 @@ public sealed class FreezeRun(RingUnderTest ring, IReadOnlyDictionary<string, st
             var flow = round.FlowMs ?? FailoverOptions.RoundTimeout.TotalMilliseconds;
             found.Add(new(victim, flow, Longest(await pages, round.KilledAt), Longest(await replies, round.KilledAt)));
             await progress.WriteLineAsync(
-                $"{number}. {victim}: the flow pauses {flow:0} ms, a page waits {found[^1].PageMs:0} ms, a post {found[^1].PostMs:0} ms"
+                $"{number}. {victim}: the flow pauses {flow:0} ms, a page waits {found[^1].PageMs:0} ms, a post {found[^1].PostMs:0} ms",
+                cancel
             );
             await ConnectCommand.RunAsync(FailoverOptions.HealTimeout, environment, cancel, "start", victim, "--data", ring.Folder);
         }

@@ -34,7 +34,7 @@ public sealed class FalseBridgesRun(RingUnderTest ring, FalseBridgesOptions opti
         catch (MeasurementException e)
         {
             ended = e.Message;
-            await progress.WriteLineAsync(ended);
+            await progress.WriteLineAsync(ended, cancel);
         }
         var posted = await posts.StopAsync();
         var verdict = await LedgerCheck.RunAsync(ring, topic.Id, posts.Ledger, LedgerTimeout, cancel);
@@ -59,7 +59,8 @@ public sealed class FalseBridgesRun(RingUnderTest ring, FalseBridgesOptions opti
                 if (told % 6 == 5)
                     await progress.WriteLineAsync(
                         $"saturated for {Clock.Milliseconds(end, Clock.Now) / 60000 + options.Saturated.TotalMinutes:0} minutes: "
-                            + $"{ChangesSince(from).Count} changes of source, load average {averages[^1]:0.0}"
+                            + $"{ChangesSince(from).Count} changes of source, load average {averages[^1]:0.0}",
+                        cancel
                     );
             }
         }
@@ -132,11 +133,13 @@ public sealed class FalseBridgesRun(RingUnderTest ring, FalseBridgesOptions opti
             await progress.WriteLineAsync(
                 $"pause {pause.Number}: {what} of {node.Name} for {pause.Lasted / 1000:0.00} s; "
                     + $"other nodes changed their source {pause.AwayByOthers} "
-                    + $"times during it, {pause.BackByOthers} times after it{(healed is { } s ? $"; healthy after {s:0.0} s" : "")}"
+                    + $"times during it, {pause.BackByOthers} times after it{(healed is { } s ? $"; healthy after {s:0.0} s" : "")}",
+                cancel
             );
             foreach (var change in pause.IsShort ? pause.Changes : [])
                 await progress.WriteLineAsync(
-                    $"  {change.DecidedAt:HH:mm:ss.fff} {change.Node}: {change.Action} · {change.Evidence} · {change.Outcome}"
+                    $"  {change.DecidedAt:HH:mm:ss.fff} {change.Node}: {change.Action} · {change.Evidence} · {change.Outcome}",
+                    cancel
                 );
         }
     }

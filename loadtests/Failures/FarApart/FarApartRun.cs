@@ -39,7 +39,7 @@ public sealed class FarApartRun(RingUnderTest ring, int rate, TextWriter progres
 
         async Task<PostingPart> PostAsync(string name, TimeSpan during)
         {
-            await progress.WriteLineAsync($"{DateTime.Now:HH:mm:ss} {name}, {during.TotalSeconds:0} s");
+            await progress.WriteLineAsync($"{DateTime.Now:HH:mm:ss} {name}, {during.TotalSeconds:0} s", cancel);
             var posts = Scenario.Create(name, _ => client.PostAsync(LedgerJudge.NewToken())).WithMaxInFlight(2000);
             var load = await LoadRunner.RunAsync(posts.WithLoad(LoadSimulation.Inject(rate, during)), cancel);
             cancel.ThrowIfCancellationRequested();

@@ -67,14 +67,14 @@ public sealed class NemesisRun(NemesisOptions options, string engine, int nodes,
         )
         {
             var (kind, fault) = FaultKinds.Of(options.Seed, number, options.Kinds, names);
-            await progress.WriteLineAsync($"{TimeSpan.FromSeconds(Now()):h\\:mm\\:ss}  fault {number}  {kind.Name}: {fault.Story}");
+            await progress.WriteLineAsync($"{TimeSpan.FromSeconds(Now()):h\\:mm\\:ss}  fault {number}  {kind.Name}: {fault.Story}", cancel);
             var context = new FaultContext(folder, progress) { Clocks = _clocks };
             var round = new FaultRound(options, context, load, past, boards, revoked, Now);
             var result = await round.RunAsync(number, kind, fault, Keep, cancel);
             faults.Add(result);
             if (result.Violation.Length > 0)
             {
-                await progress.WriteLineAsync($"    VIOLATION: {result.Violation}");
+                await progress.WriteLineAsync($"    VIOLATION: {result.Violation}", cancel);
                 if (!options.KeepsGoing || result.Whole is null)
                     return;
                 continue;
@@ -87,7 +87,8 @@ public sealed class NemesisRun(NemesisOptions options, string engine, int nodes,
                     + $"{result.Pending} pending, {result.Unknown} unknown, {result.Revoked} rights revoked, "
                     + $"{result.FailedRequests} requests failed{(result.FailedRequests > 0 ? $" ({failures})" : "")}"
                     + $"{(result.PendingLost > 0 ? $", {result.PendingLost} pending posts lost with the disk" : "")}"
-                    + $"{(result.Died.Count > 0 ? $"; DIED: {string.Join(", ", result.Died)}" : "")}"
+                    + $"{(result.Died.Count > 0 ? $"; DIED: {string.Join(", ", result.Died)}" : "")}",
+                cancel
             );
         }
     }
@@ -124,13 +125,16 @@ public sealed class NemesisRun(NemesisOptions options, string engine, int nodes,
     {
         var zones = options.IsFarApart ? 2 : options.Kinds.Max(kind => FaultKinds.Named(kind).Zones);
         var divided = zones > 1 ? $", in {zones} zones" : "";
-        await progress.WriteLineAsync($"Starting {nodes} nodes with {engine} in {folder}, each in its own network namespace{divided}");
+        await progress.WriteLineAsync(
+            $"Starting {nodes} nodes with {engine} in {folder}, each in its own network namespace{divided}",
+            cancel
+        );
         string[] ring = ["--engine", engine, "--nodes", $"{nodes}", "--zones", $"{zones}", "--port", $"{port}"];
         var second = $"--second-source={options.SecondSource}";
         await ConnectAsync(UpTimeout, cancel, ["up", .. ring, second, "--namespaces", "--detach"]);
         if (!options.Kinds.Contains("disk-full"))
             return;
-        await progress.WriteLineAsync($"Creating a disk of {options.DiskMiB} MiB for each node");
+        await progress.WriteLineAsync($"Creating a disk of {options.DiskMiB} MiB for each node", cancel);
         await ConnectAsync(DownTimeout, cancel, "down");
         await Disks.MountAsync(RingUnderTest.Open(folder), options.DiskMiB, cancel);
         await ConnectAsync(UpTimeout, cancel, "up", "--detach");

@@ -39,9 +39,9 @@ public sealed class ScaleRun(ScaleOptions options, int port, TextWriter progress
         await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
         var during = TimeSpan.FromSeconds(options.During);
         var lag = await Lag.MeasureAsync(ring, during, cancel);
-        await progress.WriteLineAsync($"  on the last node after {lag.OnLastNode.P50:0} ms");
+        await progress.WriteLineAsync($"  on the last node after {lag.OnLastNode.P50:0} ms", cancel);
         var idle = await IdleCost.MeasureAsync(ring, during, cancel);
-        await progress.WriteLineAsync($"  idle: {idle.Kilobytes:0} kB per second and {idle.Megabytes:0} MB for each node");
+        await progress.WriteLineAsync($"  idle: {idle.Kilobytes:0} kB per second and {idle.Megabytes:0} MB for each node", cancel);
 
         var failover = await new FailoverRun(ring, new("node", KillSignal.Kill, options.Kills, Load: 0, Seed: 1), progress).RunAsync(
             cancel
@@ -53,7 +53,7 @@ public sealed class ScaleRun(ScaleOptions options, int port, TextWriter progress
         var began = Clock.Now;
         var larger = await temporary.JoinAsync(cancel);
         var join = Clock.Milliseconds(began, Clock.Now) / 1000;
-        await progress.WriteLineAsync($"  a new node joined in {join:0.0} s");
+        await progress.WriteLineAsync($"  a new node joined in {join:0.0} s", cancel);
         return new(nodes, lag, idle, failover.Rounds, join, posts - await larger.Nodes[^1].CountAsync("post", cancel));
     }
 

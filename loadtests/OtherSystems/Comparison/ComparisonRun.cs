@@ -193,7 +193,7 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
     {
         var name = $"{c.System.Title}, {step}";
         if (await (alone ? series.RunAsync(name, run, cancel) : series.TryAsync(name, run, cancel)) is { } result)
-            await progress.WriteLineAsync($"  {name}: {result}");
+            await progress.WriteLineAsync($"  {name}: {result}", cancel);
         else
             await c.DisposeAsync();
     }

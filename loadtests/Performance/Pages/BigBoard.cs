@@ -133,7 +133,7 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
             postRows.Clear();
             mentionRows.Clear();
             if ((made + 1) % (PerTransaction * 40) == 0)
-                await progress.WriteLineAsync($"{made + 1:n0} posts");
+                await progress.WriteLineAsync($"{made + 1:n0} posts", cancel);
         }
     }
 

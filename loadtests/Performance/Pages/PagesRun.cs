@@ -39,13 +39,14 @@ public sealed class PagesRun(MeasuredBoard small, MeasuredBoard large, PagesOpti
             catch (MeasurementException e)
             {
                 failures.Add($"{ofSmall.Name}: {e.Message.TrimEnd('.')}");
-                await progress.WriteLineAsync(failures[^1]);
+                await progress.WriteLineAsync(failures[^1], cancel);
                 continue;
             }
             kinds.Add(new(ofSmall.Name, times[0], times[1], ofSmall.HasTarget));
             await progress.WriteLineAsync(
                 $"{kinds[^1].Ratio, 5:0.00} times: {times[0].Latency.P50, 5:0.0} and {times[1].Latency.P50, 5:0.0} ms, "
-                    + $"{times[0].RowsRead, 6} and {times[1].RowsRead, 6} rows: {ofSmall.Name}"
+                    + $"{times[0].RowsRead, 6} and {times[1].RowsRead, 6} rows: {ofSmall.Name}",
+                cancel
             );
         }
         BoardNumbers[] boards = [await small.NumbersAsync(cancel), await large.NumbersAsync(cancel)];
@@ -61,12 +62,12 @@ public sealed class PagesRun(MeasuredBoard small, MeasuredBoard large, PagesOpti
 
     private async Task PrepareAsync(MeasuredBoard board, CancellationToken cancel)
     {
-        await progress.WriteLineAsync($"Inserting {board.Size.Posts:n0} posts");
+        await progress.WriteLineAsync($"Inserting {board.Size.Posts:n0} posts", cancel);
         await board.FillAsync(cancel);
         await board.StartAsync(options.WithSearch, cancel);
         if (options.WithSearch)
         {
-            await progress.WriteLineAsync("Waiting for the search index");
+            await progress.WriteLineAsync("Waiting for the search index", cancel);
             await board.WaitForIndexAsync(cancel);
             await board.StartAsync(withSearch: true, cancel); // so that both boards have run the same code
         }

@@ -38,10 +38,10 @@ public static class FileLoad
         await crowd.PrepareAsync(load(scenario), stop);
         var (measured, stopped) = await BoardLoad.MeasureAsync(scenario, s => load(s).WithMaxInFlight(MaxInFlight), output, terminal, stop);
         if (crowd.OpenPages > 0)
-            await output.WriteLineAsync($"{crowd.OpenPages} of {crowd.Count} people had an open page at the end.");
+            await output.WriteLineAsync($"{crowd.OpenPages} of {crowd.Count} people had an open page at the end.", CancellationToken.None);
         crowd.ClosePages();
         foreach (var error in crowd.TakeFirstErrors())
-            await output.WriteLineAsync($"First error of {error}");
+            await output.WriteLineAsync($"First error of {error}", CancellationToken.None);
         var order = file.Requests.Index().ToDictionary(request => request.Item, request => request.Index);
         measured = measured with { ByStep = [.. measured.ByStep.OrderBy(step => order.GetValueOrDefault(step.Name, order.Count))] };
         var described = new BoardScenario(file.Name, file.Description, Rate: 0, PostEvery: 0, SignedIn: false);
