@@ -18,7 +18,11 @@ public sealed class ApiDocumentTests
         var (builder, url, generated) = (WebApplication.CreateSlimBuilder(), $"http://127.0.0.1:{Server.FreePort()}", 0);
         builder.WebHost.UseUrls(url);
         builder.Logging.ClearProviders();
-        builder.Services.AddOpenApi(o => o.AddDocumentTransformer((_, _, _) => Task.FromResult(++generated)));
+        builder.Services.AddOpenApi(o =>
+        {
+            o.OpenApiVersion = Microsoft.OpenApi.OpenApiSpecVersion.OpenApi3_1;
+            o.AddDocumentTransformer((_, _, _) => Task.FromResult(++generated));
+        });
         await using var app = builder.Build();
         app.MapGet("/count", (int? after) => after);
         app.MapOpenApi("/framework/{documentName}.json");

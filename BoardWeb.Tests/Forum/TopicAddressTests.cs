@@ -61,7 +61,7 @@ public sealed class TopicAddressTests(MariaDbStage ring)
         Assert.Equal(HttpStatusCode.OK, (await guest.GetAsync($"/t/{topic}")).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await guest.GetAsync(right)).StatusCode);
         var answer = await guest.GetAsync($"/t/{topic}/an-old-title?end=1");
-        Assert.Equal((HttpStatusCode.MovedPermanently, right + "?end=1"), (answer.StatusCode, $"{answer.Headers.Location}"));
+        Assert.Equal((HttpStatusCode.MovedPermanently, right + "?end=1"), (answer.StatusCode, answer.Headers.Location?.OriginalString));
         using var admin = ring.Admin(ring.A);
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { hidden = true })).EnsureSuccessStatusCode();
         answer = await guest.GetAsync($"/t/{topic}/an-old-title");
