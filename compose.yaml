@@ -10,7 +10,7 @@ services:
       context: .
       dockerfile: config/container/Containerfile
       args:
-        SDK: ${CONNECT_SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:10.0}
+        SDK: ${CONNECT_SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:11.0}
         BASE: ${CONNECT_BASE_IMAGE:-docker.io/library/debian:12-slim}
         CONNECT_VERSION: ${CONNECT_VERSION:-}
         IMAGE: ${CONNECT_IMAGE:-}
