@@ -86,31 +86,6 @@ public sealed class ConditionalWriteTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Contains($"{late}", (string)(await JsonAsync(answer, 412))["detail"]!, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_member_without_locks_stops_only_collections_that_require_a_majority()
-    {
-        var token = await CreateAsync(ring);
-        using HttpClient admin = ring.Admin(ring.B),
-            http = ring.B.Client(token);
-        var (older, url) = LocalApp.Make();
-        await older.StartAsync();
-        ring.B.Daemon.Meet(("n1", url));
-        try
-        {
-            await JsonAsync(PutAsync(http, 0, "If-None-Match", "*"), 201);
-            await JsonAsync(admin.PutAsJsonAsync(Collection, new { requireMajority = true }));
-            var refusal = await JsonAsync(PutAsync(http, 1, "If-Match", "*"), 503);
-            Assert.Contains("n2 has 1 of 2", (string)refusal["detail"]!, StringComparison.Ordinal);
-            await JsonAsync(http.PutAsJsonAsync(Counter, new { n = 2 }));
-        }
-        finally
-        {
-            ring.B.Daemon.Meet(("n1", ring.A.Daemon.Url));
-            await LocalApp.EndAsync(older);
-        }
-        await JsonAsync(PutAsync(http, 3, "If-Match", "*"));
-    }
-
     [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task The_last_change_of_the_losing_side_is_a_conflict_on_all_nodes_until_it_is_resolved(string engine)

@@ -99,11 +99,14 @@ public sealed class LongPostTests(MariaDbStage ring)
     {
         string[] texts =
         [
-            $"{Repeat("[a] ", 3000)}\n\n[a]: http://example.org/{new string('a', 15_000)}",
+            $"{Repeat("[a] ", 300)}\n\n[a]: http://example.org/{new string('a', 300)}",
             $"{Repeat("[][a] ", 1000)}\n\n[a]: http://example.org/{new string('a', 60)}",
             $"{Repeat("|a", 900)}|\n{Repeat("|-", 900)}|\n{Repeat("a|\n", 2000)}",
         ];
         Assert.All(texts, text => Assert.StartsWith("<p class=\"as-typed\"", MarkdownText.ToHtml(text), StringComparison.Ordinal));
+        // Markdig repeats addresses only up to 100,000 characters, and leaves the other references as text.
+        var repeating = $"{Repeat("[a] ", 3000)}\n\n[a]: http://example.org/{new string('a', 15_000)}";
+        Assert.InRange(MarkdownText.ToHtml(repeating).Length, 15_000, 120_000);
         Assert.StartsWith("<table", MarkdownText.ToHtml($"{Repeat("|a", 9)}|\n{Repeat("|-", 9)}|\n{Repeat("|1|2|3|4|5|6|7|8|9|\n", 300)}"));
 
         static string Repeat(string text, int count) => string.Concat(Enumerable.Repeat(text, count));

@@ -108,7 +108,8 @@ public sealed class ReplacedIdTests(AccessBoards boards)
         async Task<List<MimeMessage>> AnswersAsync(MimeMessage mail)
         {
             Assert.True(await ann.Board.Node.Service<InboxAnswers>().SendAsync(Incoming(mail), await ann.SendAsync(mail), default));
-            return ann.Board.Mails.To(ann.Writer.Address);
+            // She is also told of her API token.
+            return ann.Board.Mails.To(ann.Writer.Address).FindAll(sent => sent.Headers["Auto-Submitted"] == "auto-replied");
         }
     }
 
