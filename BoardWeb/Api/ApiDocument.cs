@@ -24,7 +24,7 @@ public static class ApiDocument
             if (!documentName.Equals(Name, StringComparison.OrdinalIgnoreCase))
                 return Results.Text($"The only OpenAPI document is /openapi/{Name}.json.", statusCode: StatusCodes.Status404NotFound);
             var around = await parts.Value.WaitAsync(cancel);
-            var server = JsonEncodedText.Encode(UriHelper.BuildAbsolute(request.Scheme, request.Host, request.PathBase));
+            var server = JsonEncodedText.Encode(UriHelper.BuildAbsolute(request.Scheme, request.Host, request.PathBase).TrimEnd('/'));
             return PageTag.Document([.. around[0], .. server.EncodedUtf8Bytes, .. around[1]], "application/json;charset=utf-8");
         }
     }
