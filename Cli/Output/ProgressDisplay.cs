@@ -25,10 +25,13 @@ internal static class ProgressDisplay
         return result;
     }
 
+    /// <summary>By default, Spectre.Console does not animate or ask if the input or the output is redirected.</summary>
+    public static IAnsiConsole ConsoleOn(TextWriter error) =>
+        AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(error), Interactive = InteractionSupport.Yes });
+
     private static async Task<T> AnimatedAsync<T>(TextWriter error, Func<IRingProgress, Task<T>> work)
     {
-        // By itself, the library does not animate if the input or the output is redirected.
-        var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(error), Interactive = InteractionSupport.Yes });
+        var console = ConsoleOn(error);
         var clock = Stopwatch.StartNew();
         string? running = null;
         var began = TimeSpan.Zero;

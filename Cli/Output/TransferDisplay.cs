@@ -64,8 +64,7 @@ internal static class TransferDisplay
         Stopwatch clock
     )
     {
-        // By itself, the library does not animate if the input or the output is redirected.
-        var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(error), Interactive = InteractionSupport.Yes });
+        var console = ProgressDisplay.ConsoleOn(error);
         await console
             .Progress()
             .AutoClear(true)

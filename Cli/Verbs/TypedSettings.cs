@@ -90,7 +90,7 @@ internal static class TypedSettings
     {
         if (Console.IsInputRedirected || Console.IsErrorRedirected)
             throw new UsageException($"{secret} is missing. {HowToGive(secret)}");
-        var terminal = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(Console.Error), Interactive = InteractionSupport.Yes });
+        var terminal = ProgressDisplay.ConsoleOn(Console.Error);
         return terminal.Prompt(new TextPrompt<string>(Markup.Escape($"{secret}{hint}:")).Secret(null).AllowEmpty());
     }
 
