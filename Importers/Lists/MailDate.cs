@@ -23,12 +23,13 @@ internal static partial class MailDate
     }
 
     /// <summary>
-    /// Reads the forms that MimeKit knows. Ids of posts depend on the time, so it must not change with the library: a zone, AM and PM count
-    /// only in capitals, and a zone can have 60 minutes or more.
+    /// Reads the forms that MimeKit knows. Ids of posts depend on the time, so the result must not change with its version.
     /// </summary>
     public static DateTimeOffset? Standard(string text)
     {
+        // Zone names, AM and PM count only in capitals. "?" makes MimeKit ignore the others.
         text = ZoneWord().Replace(text, word => word.Value.Any(char.IsLower) ? "?" : word.Value);
+        // An offset can have 60 minutes or more: +0060 becomes +0100.
         text = ZoneOverAnHour().Replace(text, zone => $"{int.Parse(zone.Value, CultureInfo.InvariantCulture) - 60 + 100:D4}");
         return DateUtils.TryParse(text, out var time) ? time : null;
     }

@@ -11,6 +11,7 @@ internal static partial class HtmlReader
     public static void Read(MarkupTree tree, string html, Action<string> readText)
     {
         using var reader = new StringReader(html);
+        // No script runs. ScriptingEnabled only leaves the content of <noscript> unparsed.
         var tokens = new HtmlTokenizer(reader) { DecodeCharacterReferences = true, ScriptingEnabled = true };
         while (tokens.ReadNextToken(out var token))
         {

@@ -15,7 +15,7 @@ def is_quick: has_trait("Run") | not;
 # The long cases of a method, or its other ones. Lists and reports have no id in common.
 def key: name + (if is_long then ":long" else "" end);
 
-# A result of a report (CTRF) in the form of a list. A label with one value is a text there.
+# A result of a report (CTRF) in the form of a list. In a report, a label with one value is a string, not an array.
 def listed: {Class: .extra.type, Method: .extra.method, Traits: (.labels // {} | map_values([.] | flatten))};
 
 def find_part:

@@ -108,7 +108,7 @@ public sealed class ReplacedIdTests(AccessBoards boards)
         async Task<List<MimeMessage>> AnswersAsync(MimeMessage mail)
         {
             Assert.True(await ann.Board.Node.Service<InboxAnswers>().SendAsync(Incoming(mail), await ann.SendAsync(mail), default));
-            // She is also told of her API token.
+            // Ann also gets an email about her API token, which can arrive at any time.
             return ann.Board.Mails.To(ann.Writer.Address).FindAll(sent => sent.Headers["Auto-Submitted"] == "auto-replied");
         }
     }

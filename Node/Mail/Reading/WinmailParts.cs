@@ -48,7 +48,7 @@ internal static class WinmailParts
         return forms;
     }
 
-    /// <summary>An attached email is named by a part without content, before its own parts. That part counts for the ids too.</summary>
+    /// <summary>An attached email gives an empty part with its name, and then its content. Ids of files count both.</summary>
     private static MimePart[] PartsOf(TnefAttachment file) =>
         file.IsEmbeddedMessage ? [new() { FileName = file.FileName }, FileOf(file)] : [FileOf(file)];
 
