@@ -74,10 +74,13 @@ public sealed class GtidSet : IEquatable<GtidSet>
     public GtidSet Only(string origin) =>
         this[origin] is { IsEmpty: false } ranges ? new(Engine, [new(origin, ranges)], _writers) : Empty(Engine);
 
+    /// <summary>The number of the last transaction of an origin; 0 if it has none.</summary>
+    public long LastOf(string origin) => this[origin] is [.., var last] ? last.Last : 0;
+
     /// <summary>This set with the next transaction of an origin.</summary>
     public GtidSet WithOneMoreOf(string origin)
     {
-        var next = this[origin] is [.., var last] ? last.Last + 1 : 1;
+        var next = LastOf(origin) + 1;
         return Union(new(Engine, [new(origin, [new(next, next)])]));
     }
 

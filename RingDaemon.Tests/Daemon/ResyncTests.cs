@@ -68,6 +68,20 @@ public sealed class ResyncTests
         Assert.True(node.IsRepaired && node.Server.Identity is { ServerId: not 77, Origin: not "77" }, node.ToString());
     }
 
+    /// <summary>The server has the id 3 and two transactions of its own. Its first damage says nothing about either.</summary>
+    [Theory]
+    [InlineData(3, 2, true)]
+    [InlineData(4, 2, false)] // it has got the identity of another server
+    [InlineData(3, 7, false)] // it was put back to a backup
+    public void A_server_keeps_its_identity_only_if_it_is_as_its_daemon_knows_it(uint knownId, long written, bool keeps)
+    {
+        var known = new ServerIdentity(Engine.MariaDB, "MariaDB 10.11.19", knownId, $"{knownId}");
+        var node = new DamagedNode(LogsPurged) { History = new(known, written, []) };
+        var found = node.Server.Identity;
+        Assert.True(node.Resync(killAt: int.MaxValue, alone: true));
+        Assert.Equal(keeps, node.Server.Identity.IsSameAs(found));
+    }
+
     [Fact]
     public void A_server_that_was_renewed_is_not_renewed_a_second_time()
     {
@@ -216,6 +230,8 @@ public sealed class ResyncTests
 
         public Damage Damage { get; set; }
 
+        public ServerHistory? History { get; init; }
+
         /// <summary>The position to reach after the last successful resync.</summary>
         public GtidSet? MustReach { get; private set; }
 
@@ -248,7 +264,7 @@ public sealed class ResyncTests
             try
             {
                 var result = new Resync(Server, this, File, this, TimeProvider.System)
-                    .RunAsync(Damage, alone ? null : Donor, CancellationToken.None)
+                    .RunAsync(Damage, alone ? null : Donor, History, CancellationToken.None)
                     .GetAwaiter()
                     .GetResult();
                 MustReach = result.Gaps;

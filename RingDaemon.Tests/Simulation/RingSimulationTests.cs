@@ -248,6 +248,12 @@ public class RingSimulationTests
             + "at 26.700 cut-one-way n1 n3 for 8.234; at 28.238 slow-disk n3 for 6.783; at 28.446 reset-log n3; "
             + "at 28.782 slow-apply n3 for 8.707; at 29.708 kill-daemon n2; at 30.712 cut n2 n1 for 8.764; at 31.711 leave n3"
     )]
+    // n1 got the identity of n2 after its need for a resync had been found, and kept it.
+    [InlineData(
+        "seed 226755612; nodes 2; engine MariaDB; latency 0.005; loss 0; duplicates 0; uneven-links no; zones 1; skew 0; lasts 21.553; "
+            + "post-every 0.2; acknowledge Zone; at 6.064 isolate n1 for 6.854; at 9.162 restore-backup n2 for 9.779; "
+            + "at 11.928 purge-logs n2; at 14.799 freeze-node n1 for 5.754; at 15.399 share-identity n1 n2"
+    )]
     // n4 returns while broken links keep n3 out of the ring.
     [InlineData("nodes 4; engine MySQL; at 16.683 drop-large n3 for 19.016; at 23.823 kill-node n4")]
     // n2 served alone with rows of a donor that had lost its disk, and its next daemon did not know that.

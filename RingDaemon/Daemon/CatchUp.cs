@@ -62,7 +62,7 @@ public class CatchUp(IReplicationServer server, Peers peers)
         var own = await server.PositionAsync(cancel);
         if (life != _life)
             return null;
-        var written = own[origin] is [.., var last] ? last.Last : 0;
+        var written = own.LastOf(origin);
 
         // If a member has more of this server's own transactions than the server itself, the server would use their GTIDs again.
         var lost = answers.Select(a => a.Executed.Only(origin).Except(own)).MaxBy(l => l.Count);

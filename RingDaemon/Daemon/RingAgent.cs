@@ -267,8 +267,8 @@ public sealed partial class RingAgent(
                 if (state.Resync.Current is not null)
                     state.Resync.Write(null);
                 break;
-            case AgentEffect.Resync(var damage, var donor):
-                _loop.RunInBackground(work.ResyncAsync(damage, donor, _stopping), ResyncEnded, failed: () =>
+            case AgentEffect.Resync(var damage, var donor, var history):
+                _loop.RunInBackground(work.ResyncAsync(damage, donor, history, _stopping), ResyncEnded, failed: () =>
                     ResyncEnded(new("unexpected error; see the log", null))
                 );
                 break;

@@ -59,8 +59,8 @@ public sealed class ServerActions(
     public Task OpenAsync(bool open, CancellationToken cancel) => own.Server.OpenAsync(open, cancel);
 
     /// <inheritdoc cref="Resync.RunAsync"/>
-    public Task<ResyncResult> ResyncAsync(Damage damage, Member? donor, CancellationToken cancel) =>
-        own.Data?.OtherRing is { } other ? Task.FromResult(new ResyncResult(other, null)) : resync.RunAsync(damage, donor, cancel);
+    public Task<ResyncResult> ResyncAsync(Damage damage, Member? donor, ServerHistory? history, CancellationToken cancel) =>
+        own.Data?.OtherRing is { } other ? Task.FromResult(new ResyncResult(other, null)) : resync.RunAsync(damage, donor, history, cancel);
 
     /// <inheritdoc cref="IResyncActions.RepairAllAsync"/>
     public Task RepairAllAsync(CancellationToken cancel) => resync.RepairAllAsync(cancel);

@@ -29,7 +29,7 @@ public sealed record LogEnd(long File, long Bytes, long Written, long Began = 0,
 
     /// <summary>The highest number of an origin's transactions; 0 if there is none.</summary>
     internal static long Last(Engine engine, string? numbers, string origin) =>
-        GtidSet.Parse(engine, numbers)[origin.ToLowerInvariant()] is [.., var last] ? last.Last : 0;
+        GtidSet.Parse(engine, numbers).LastOf(origin.ToLowerInvariant());
 }
 
 /// <summary>The name of a server's newest binary log, and what the server says of its end.</summary>

@@ -28,9 +28,6 @@ public enum DamageKind
 /// <param name="Why">The description for the operator.</param>
 public sealed record Damage(DamageKind Kind, string Why)
 {
-    /// <summary>For <see cref="DamageKind.ChangedByHand"/>: the number of the last own transaction with posts.</summary>
-    public long Written { get; init; }
-
     /// <summary>The server always needs a new identity. For other kinds of damage it keeps its identity, unless it has transactions that no
     /// other node knows.</summary>
     public bool RetiresIdentity => Kind is DamageKind.LostTail or DamageKind.LogReset or DamageKind.SharedIdentity;

@@ -27,7 +27,7 @@ public abstract record AgentEffect
     public sealed record CheckCopy(Member[] Others, LogEnd? Log) : AgentEffect;
 
     /// <summary>Start a resync with this donor, or alone. Ends with <see cref="AgentInput.ResyncEnded"/>.</summary>
-    public sealed record Resync(Damage Damage, Member? Donor) : AgentEffect;
+    public sealed record Resync(Damage Damage, Member? Donor, ServerHistory? History) : AgentEffect;
 
     /// <summary>Make every member copy the rows that it lacks from the others.</summary>
     public sealed record RepairAll : AgentEffect;

@@ -218,7 +218,7 @@ public sealed class DamageDetector(string me)
         if (donor is null && !MayResyncAlone(now, damage, condition.Discovered, view))
             return null;
         _isResyncing = true;
-        return new(damage.Kind == DamageKind.ChangedByHand ? damage with { Written = History?.Written ?? 0 } : damage, donor);
+        return new(damage, donor, History);
     }
 
     /// <summary>A resync has ended. After a failure there is a pause before the next attempt. After a success, all earlier findings are

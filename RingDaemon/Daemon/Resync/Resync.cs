@@ -30,7 +30,7 @@ public sealed record ResyncResult(string? Fault, ServerIdentity? Identity, GtidS
 /// <item>Close the server for posts and stop replication. A post that is written after the next step would exist only here.</item>
 /// <item>Save: the donor copies the rows that only this node has, as its own transactions. Deleted ones are removed here.</item>
 /// <item>Copy the rows that the donor has at a position P.</item>
-/// <item>Renew the identity, unless P includes every transaction that was written with it.</item>
+/// <item>Renew the identity, unless it is the one that the daemon knows, and P includes every transaction that was written with it.</item>
 /// <item>Discard the own position and binary log, and continue at P.</item>
 /// <item>Catch up to the donor's position at the end of step 3. Rows that the donor wrote during the copy may be here and only in the
 /// donor's log. If the donor loses its disk now, the resync starts again and saves them.</item>
@@ -48,7 +48,9 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
     /// <inheritdoc cref="IResyncActions.RepairAllAsync"/>
     public Task RepairAllAsync(CancellationToken cancel) => actions.RepairAllAsync(cancel);
 
-    public async Task<ResyncResult> RunAsync(Damage damage, Member? donor, CancellationToken cancel)
+    /// <param name="history">What the daemon knows of the server; null if it never served. The damage is only the first that was found,
+    /// so the server may since have got another identity or an old backup.</param>
+    public async Task<ResyncResult> RunAsync(Damage damage, Member? donor, ServerHistory? history, CancellationToken cancel)
     {
         const string action = "repair this server";
         var started = time.GetTimestamp();
@@ -58,10 +60,10 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
             if (donor is null && damage.Kind == DamageKind.ChangedByHand && note.Current is null)
             {
                 audit.Add(action, $"{damage.Why}; no other member is available", "it continues with its data and keeps its binary log");
-                return new(null, before);
+                return new(null, history?.Identity ?? before);
             }
             if (donor is not null && damage.Kind == DamageKind.ChangedByHand && note.Current is null)
-                await RequireCopyOfLogAsync(damage, donor, before, cancel);
+                await RequireCopyOfLogAsync(history?.Written ?? 0, donor, before, cancel);
             // Save this before any change: after a crash, an incomplete server must not look complete.
             var noted = note.Current switch
             {
@@ -82,8 +84,12 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
             if (mustReach?.Contains(position) == false)
                 throw new ResyncException($"{donor!.Name} lost transactions in the meantime");
             var executed = await own.PositionAsync(cancel);
-            var unknown = !position.Contains(executed.Only(noted.Found.Origin)) || !position.Contains(executed.Only(before.Origin));
-            if (noted.NewServerId is not null || noted.Damage.RetiresIdentity || unknown || !before.IsSameAs(noted.Found))
+            var known = history ?? ServerHistory.First(noted.Found);
+            var keepsIdentity =
+                before.IsSameAs(known.Identity)
+                && position.Contains(executed.Only(before.Origin))
+                && position.LastOf(before.Origin) >= known.Written;
+            if (noted.NewServerId is not null || noted.Damage.RetiresIdentity || !keepsIdentity)
             {
                 noted = noted with { NewServerId = noted.NewServerId ?? actions.NewServerId() };
                 At(ResyncStep.NewIdentity);
@@ -131,12 +137,12 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
 
     /// <summary>Rows that were removed here cannot be saved from the tables. So the log may be discarded only if the donor has all posts
     /// that are in it.</summary>
-    private async Task RequireCopyOfLogAsync(Damage damage, Member donor, ServerIdentity server, CancellationToken cancel)
+    private async Task RequireCopyOfLogAsync(long written, Member donor, ServerIdentity server, CancellationToken cancel)
     {
         await own.StopAsync(cancel);
         var executed = await own.PositionAsync(cancel);
         var onlyHere = executed.Except(await actions.SettledPositionAsync(donor, cancel));
-        if (onlyHere.Origins.Any(origin => origin != server.Origin || onlyHere[origin][0].First <= damage.Written))
+        if (onlyHere.Origins.Any(origin => origin != server.Origin || onlyHere[origin][0].First <= written))
             throw new ResyncException(
                 $"its binary log has posts that {donor.Name} lacks. If this lasts, use the command rebuild, which takes them from the log"
             );
