@@ -76,10 +76,17 @@ public sealed class ResyncTests
     public void A_server_keeps_its_identity_only_if_it_is_as_its_daemon_knows_it(uint knownId, long written, bool keeps)
     {
         var known = new ServerIdentity(Engine.MariaDB, "MariaDB 10.11.19", knownId, $"{knownId}");
-        var node = new DamagedNode(LogsPurged) { History = new(known, written, []) };
-        var found = node.Server.Identity;
-        Assert.True(node.Resync(killAt: int.MaxValue, alone: true));
-        Assert.Equal(keeps, node.Server.Identity.IsSameAs(found));
+        foreach (var alone in (bool[])[true, false])
+        {
+            var node = new DamagedNode(LogsPurged)
+            {
+                History = new(known, written, []),
+                DonorPositionFirst = GtidSet.Parse(Engine.MariaDB, "1-1-5,3-3-7"),
+            };
+            var found = node.Server.Identity;
+            Assert.True(node.Resync(killAt: int.MaxValue, alone));
+            Assert.Equal(keeps, node.Server.Identity.IsSameAs(found));
+        }
     }
 
     [Fact]
@@ -244,6 +251,8 @@ public sealed class ResyncTests
         /// <summary>The number of steps of the last daemon.</summary>
         public int Steps { get; private set; }
 
+        public GtidSet DonorPositionFirst { get; init; } = DonorPosition;
+
         /// <summary>The donor's position at the end of the copy; null if it has not changed.</summary>
         public GtidSet? DonorPositionLater { get; init; }
 
@@ -288,7 +297,7 @@ public sealed class ResyncTests
         public async Task<GtidSet> SettledPositionAsync(Member donor, CancellationToken cancel)
         {
             await Step();
-            return _donorQueries++ > 0 ? DonorPositionLater ?? DonorPosition : DonorPosition;
+            return _donorQueries++ > 0 ? DonorPositionLater ?? DonorPositionFirst : DonorPositionFirst;
         }
 
         public async Task<long> CopyRowsAsync(Member donor, CancellationToken cancel)

@@ -28,7 +28,6 @@ public enum DamageKind
 /// <param name="Why">The description for the operator.</param>
 public sealed record Damage(DamageKind Kind, string Why)
 {
-    /// <summary>The server always needs a new identity. For other kinds of damage it keeps its identity, unless it has transactions that no
-    /// other node knows.</summary>
+    /// <summary>The server always needs a new identity. For other kinds of damage, the resync decides.</summary>
     public bool RetiresIdentity => Kind is DamageKind.LostTail or DamageKind.LogReset or DamageKind.SharedIdentity;
 }

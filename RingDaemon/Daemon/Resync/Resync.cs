@@ -30,7 +30,7 @@ public sealed record ResyncResult(string? Fault, ServerIdentity? Identity, GtidS
 /// <item>Close the server for posts and stop replication. A post that is written after the next step would exist only here.</item>
 /// <item>Save: the donor copies the rows that only this node has, as its own transactions. Deleted ones are removed here.</item>
 /// <item>Copy the rows that the donor has at a position P.</item>
-/// <item>Renew the identity, unless it is the one that the daemon knows, and P includes every transaction that was written with it.</item>
+/// <item>Renew the identity, unless the daemon knows it, and both the server and P have every transaction that was written with it.</item>
 /// <item>Discard the own position and binary log, and continue at P.</item>
 /// <item>Catch up to the donor's position at the end of step 3. Rows that the donor wrote during the copy may be here and only in the
 /// donor's log. If the donor loses its disk now, the resync starts again and saves them.</item>
@@ -48,8 +48,8 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
     /// <inheritdoc cref="IResyncActions.RepairAllAsync"/>
     public Task RepairAllAsync(CancellationToken cancel) => actions.RepairAllAsync(cancel);
 
-    /// <param name="history">What the daemon knows of the server; null if it never served. The damage is only the first that was found,
-    /// so the server may since have got another identity or an old backup.</param>
+    /// <param name="history">What the daemon knows of the server; null if it never served. The damage is only the first finding. The
+    /// server may have got another identity or an old backup since then.</param>
     public async Task<ResyncResult> RunAsync(Damage damage, Member? donor, ServerHistory? history, CancellationToken cancel)
     {
         const string action = "repair this server";
@@ -87,8 +87,8 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
             var known = history ?? ServerHistory.First(noted.Found);
             var keepsIdentity =
                 before.IsSameAs(known.Identity)
-                && position.Contains(executed.Only(before.Origin))
-                && position.LastOf(before.Origin) >= known.Written;
+                && executed.LastOf(before.Origin) >= known.Written
+                && position.Contains(executed.Only(before.Origin));
             if (noted.NewServerId is not null || noted.Damage.RetiresIdentity || !keepsIdentity)
             {
                 noted = noted with { NewServerId = noted.NewServerId ?? actions.NewServerId() };

@@ -7,8 +7,8 @@ namespace Connect.RingDaemon.Daemon;
 /// <summary>The state of an unfinished resync. If the daemon is killed, the next one continues from it.</summary>
 /// <param name="Damage">The reason for the resync.</param>
 /// <param name="Found">The identity of the server at the start.</param>
-/// <param name="At">The current step. A resync always starts again from the first step. But a server that only had to catch up already has
-/// its new identity and does not get another one.</param>
+/// <param name="At">The current step. A resync always starts again from the first step. But a server that only had to catch up keeps
+/// its new identity, if the daemon has recorded that.</param>
 /// <param name="NewServerId">The new server id; null if no new identity is needed so far. No other server can have this id, so a server
 /// that has it is renewed.</param>
 public sealed record ResyncState(Damage Damage, ServerIdentity Found, ResyncStep At = ResyncStep.Save, uint? NewServerId = null)
