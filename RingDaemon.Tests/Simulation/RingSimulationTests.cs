@@ -254,6 +254,12 @@ public class RingSimulationTests
             + "post-every 0.2; acknowledge Zone; at 6.064 isolate n1 for 6.854; at 9.162 restore-backup n2 for 9.779; "
             + "at 11.928 purge-logs n2; at 14.799 freeze-node n1 for 5.754; at 15.399 share-identity n1 n2"
     )]
+    // While its daemon was down, a reset server replicated more transactions than it had before, so the reset was not noticed.
+    [InlineData(
+        "seed 320587816; nodes 4; engine MySQL; latency 0.017; loss 0.2; duplicates 0.01; uneven-links yes; zones 2; lasts 30.489; "
+            + "post-every 0.2; acknowledge Zone; second-source yes; at 3.771 freeze-daemon n1 for 1.661; at 5.641 kill-daemon n4; "
+            + "at 22.493 reset-log n4; at 29.489 delete-rows n4 of 1"
+    )]
     // n4 returns while broken links keep n3 out of the ring.
     [InlineData("nodes 4; engine MySQL; at 16.683 drop-large n3 for 19.016; at 23.823 kill-node n4")]
     // n2 served alone with rows of a donor that had lost its disk, and its next daemon did not know that.

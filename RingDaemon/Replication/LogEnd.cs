@@ -13,7 +13,7 @@ namespace Connect.RingDaemon.Replication;
 /// <param name="Bytes">The length of that file.</param>
 /// <param name="Written">The highest number of the server's own transactions in the log; 0 if there is none.</param>
 /// <param name="Began">The same at the beginning of the newest file.</param>
-/// <param name="Executed">On MySQL, how many transactions it has, including those of other servers. On MariaDB 0.</param>
+/// <param name="Executed">On MySQL, the <see cref="CountFromFirst"/> of its position. On MariaDB 0.</param>
 public sealed record LogEnd(long File, long Bytes, long Written, long Began = 0, long Executed = 0)
 {
     /// <summary>Whether the log was reset after it ended at <paramref name="earlier"/>.</summary>
@@ -26,6 +26,11 @@ public sealed record LogEnd(long File, long Bytes, long Written, long Began = 0,
 
     public override string ToString() =>
         $"file {File}, byte {Bytes}, own transaction {Written}{(Executed > 0 ? $" ({Executed} of all servers)" : "")}";
+
+    /// <summary>Counts the transactions of the origins whose first one is in a position. After a reset, running replication continues in
+    /// the middle of each origin, so a count of all transactions would soon be as high as before.</summary>
+    public static long CountFromFirst(GtidSet position) =>
+        position.Origins.Where(origin => position[origin] is [{ First: 1 }, ..]).Sum(origin => position.Only(origin).Count);
 
     /// <summary>The highest number of an origin's transactions; 0 if there is none.</summary>
     internal static long Last(Engine engine, string? numbers, string origin) =>
@@ -54,6 +59,6 @@ internal sealed record NewestLog(string? File, long Bytes, string Numbers, strin
             Bytes,
             LogEnd.Last(engine, Numbers, Origin),
             LogEnd.Last(engine, start, Origin),
-            engine == Engine.MySQL ? GtidSet.Parse(engine, Numbers).Count : 0
+            engine == Engine.MySQL ? LogEnd.CountFromFirst(GtidSet.Parse(engine, Numbers)) : 0
         );
 }
