@@ -159,8 +159,8 @@ public class AgentCoreTests
     [InlineData(2, null)] // after a crash
     public void A_longer_log_with_fewer_transactions_was_reset_if_its_file_is_the_same(int file, DamageKind? damage)
     {
-        Tell(new AgentInput.Joined(null, new(Mine, 0, [], new LogEnd(1, 200, 0, Executed: 50))));
-        Tell(Server(null, new(file, 900, 0, Executed: 3)));
+        Tell(new AgentInput.Joined(null, new(Mine, 0, [], new LogEnd(1, 200, 0, FromFirst: 50))));
+        Tell(Server(null, new(file, 900, 0, FromFirst: 3)));
         Assert.Equal(damage, _n3.Report.Condition.Damage?.Kind);
     }
 

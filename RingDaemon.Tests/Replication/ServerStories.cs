@@ -189,7 +189,7 @@ public abstract class ServerStories(TestServers servers, Engine engine)
         ];
         var before = await server.Replication.LogEndAsync();
         Assert.Equal(2, before.Written);
-        Assert.Equal(engine == Engine.MySQL ? (await server.Replication.PositionAsync()).Count : 0, before.Executed);
+        Assert.Equal(engine == Engine.MySQL ? (await server.Replication.PositionAsync()).Count : 0, before.FromFirst);
         async Task NotBackAsync(string what)
         {
             var now = await server.Replication.LogEndAsync();

@@ -13,19 +13,19 @@ namespace Connect.RingDaemon.Replication;
 /// <param name="Bytes">The length of that file.</param>
 /// <param name="Written">The highest number of the server's own transactions in the log; 0 if there is none.</param>
 /// <param name="Began">The same at the beginning of the newest file.</param>
-/// <param name="Executed">On MySQL, the <see cref="CountFromFirst"/> of its position. On MariaDB 0.</param>
-public sealed record LogEnd(long File, long Bytes, long Written, long Began = 0, long Executed = 0)
+/// <param name="FromFirst">On MySQL, the <see cref="CountFromFirst"/> of its position. On MariaDB 0.</param>
+public sealed record LogEnd(long File, long Bytes, long Written, long Began = 0, long FromFirst = 0)
 {
     /// <summary>Whether the log was reset after it ended at <paramref name="earlier"/>.</summary>
     /// <remarks>Also compares the transaction numbers, because <c>RESET MASTER TO 100</c> starts with a high file number, and a log that
     /// had just begun, as after a resync, is soon as long as before. A crash can lose transactions too, but begins a new file.</remarks>
     public bool IsBefore(LogEnd earlier) =>
         Written < earlier.Written
-        || (File == earlier.File && Executed < earlier.Executed)
+        || (File == earlier.File && FromFirst < earlier.FromFirst)
         || ((File, Bytes).CompareTo((earlier.File, earlier.Bytes)) < 0 && (Began == 0 || Began < earlier.Written));
 
     public override string ToString() =>
-        $"file {File}, byte {Bytes}, own transaction {Written}{(Executed > 0 ? $" ({Executed} of all servers)" : "")}";
+        $"file {File}, byte {Bytes}, own transaction {Written}{(FromFirst > 0 ? $" ({FromFirst} of all servers)" : "")}";
 
     /// <summary>Counts the transactions of the origins whose first one is in a position. After a reset, running replication continues in
     /// the middle of each origin, so a count of all transactions would soon be as high as before.</summary>

@@ -58,7 +58,7 @@ internal sealed class ServerDisk
     /// was reset by hand is in its first file.</summary>
     public LogEnd LogEnd =>
         Identity.Engine == Engine.MySQL
-            ? new(1, _log.Count, NextNumber - 1, Executed: LogEnd.CountFromFirst(Executed))
+            ? new(1, _log.Count, NextNumber - 1, FromFirst: LogEnd.CountFromFirst(Executed))
             : new(IsReset ? 1 : 2, _log.Count, NextNumber - 1);
 
     /// <summary>The number of its next own transaction.</summary>
