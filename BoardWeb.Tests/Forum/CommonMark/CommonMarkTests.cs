@@ -45,6 +45,7 @@ public sealed partial class CommonMarkTests
         ],
         ["Addresses without angle brackets are links"] = [602, 608, 611],
         ["The description of a picture that is shown as a link can have emphasis"] = [585, 589],
+        ["A space or tab that is written as a reference keeps its width"] = [40],
         ["Labels are compared without regard to case, but ẞ is not SS"] = [540],
     };
 

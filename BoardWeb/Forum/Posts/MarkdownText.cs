@@ -105,6 +105,8 @@ public sealed partial class MarkdownText
                 return HtmlOf(document, body, maxLength);
             if (document.Descendants<LinkInline>().Sum(l => (long)(l.Url?.Length ?? 0)) > maxLength)
                 return PlainText(body);
+            if (body.Contains("&#", StringComparison.Ordinal))
+                KeptSpaces.Show(document);
             if (Spoilers.MayBeIn(body))
                 Spoilers.CoverIn(document);
             if (body.Contains("/f/", StringComparison.Ordinal))

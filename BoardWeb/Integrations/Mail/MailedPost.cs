@@ -98,6 +98,11 @@ public sealed class MailedPost
                 var source = Skip(tag.Name) ?? "";
                 Replace(FileKind.IsVideoName(source) ? T["Letter.Video"] : T["Letter.Audio"], Full(source) ?? _address);
                 break;
+            // Many mail programs ignore the style that would keep spaces.
+            case "span" when HasClass(tag, "as-typed") && _tokens.ReadNextToken(out var next) && next is HtmlDataToken spaces:
+                _html.AppendJoin("", spaces.Data.Select(space => space == '\t' ? "&emsp;&emsp;" : "&nbsp;"));
+                _text.Write(spaces.Data);
+                break;
             case "img":
                 Replace(T["Letter.Picture", ValueOf(tag, "alt")], Full(ValueOf(tag, "src")));
                 break;
