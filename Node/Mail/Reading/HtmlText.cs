@@ -13,7 +13,7 @@ internal static class HtmlText
     {
         using var reader = new StringReader(html);
         var tokens = new HtmlTokenizer(reader) { DecodeCharacterReferences = true };
-        var text = new Lines(keepsIndent: layout is not null);
+        var text = new Lines();
         Table? table = null; // only the innermost one: tables around it are layout
         string? link = null;
         var (skipped, pre) = (0, 0);
@@ -124,7 +124,7 @@ internal static class HtmlText
     }
 
     /// <summary>Collects text word by word. Each line gets the prefix of its quote level.</summary>
-    internal sealed class Lines(bool keepsIndent)
+    internal sealed class Lines
     {
         private readonly StringBuilder _text = new();
         private int _quotes;
@@ -152,7 +152,6 @@ internal static class HtmlText
             {
                 if (_quotes > 0)
                     _text.Append('>', _quotes).Append(' ');
-                word = keepsIndent ? word : word.TrimStart(' ');
                 _atLineStart = word.Length == 0;
             }
             _text.Append(word);
@@ -161,7 +160,7 @@ internal static class HtmlText
 
         public void AddFlowing(string data)
         {
-            if (keepsIndent && _atLineStart && data.TrimStart() is { Length: > 0 } rest)
+            if (_atLineStart && data.TrimStart() is { Length: > 0 } rest)
             {
                 // Mail programs write an indent with no-break spaces.
                 var indent = data.AsSpan(..^rest.Length).TrimStart(" \t\r\n").Length;

@@ -24,6 +24,8 @@ public static partial class MailText
     /// <summary>The line before a signature, without the space at its end.</summary>
     private const string SignatureMark = "--";
 
+    private const string Prompt = ">>>";
+
     /// <param name="IsFlowed">The lines are joined already.</param>
     /// <param name="IsCut">The text was longer than <see cref="MaxSource"/>.</param>
     public readonly record struct Part(string Text, bool IsFlowed, bool IsCut);
@@ -137,11 +139,12 @@ public static partial class MailText
         return joined.ToString();
     }
 
-    /// <summary>Converts plain text with quotes to Markdown. Patches and printed tables become code blocks.</summary>
+    /// <summary>Converts plain text with quotes to Markdown. Patches, programs and printed tables become code blocks.</summary>
     /// <param name="isFlowed">The lines are joined already, except those in quotes.</param>
     public static string Markdown(string text, bool isFlowed = false)
     {
-        List<Line> lines = [.. text.ReplaceLineEndings("\n").Split('\n').Select(LineOf)];
+        List<Line> lines = [.. text.ReplaceLineEndings("\n").Split('\n').Select(line => LineOf(WithPlainIndent(line)))];
+        RestorePrompts(lines);
         var written = new StringBuilder();
         var escaper = new MarkdownEscaper();
         var (depth, blank, signature) = (0, true, false);
@@ -164,7 +167,7 @@ public static partial class MailText
                 written.Append('>', quotes).Append('\n');
             signature = content == SignatureMark || (signature && quotes == depth);
             (blank, depth) = (false, quotes);
-            if (CodeAt(i) is { Count: > 0 } code)
+            if (CodeAt(i, isIndentedCode: escaper.IsCode(content)) is { Count: > 0 } code)
             {
                 foreach (var line in code.Text)
                     Write(quotes, line);
@@ -184,7 +187,7 @@ public static partial class MailText
                 && end < lines.Count
                 && lines[end] is { Content: { Length: > 0 } and not SignatureMark } next
                 && next.Quotes == quotes
-                && CodeAt(end).Count == 0
+                && CodeAt(end, isIndentedCode: false).Count == 0
             )
                 end++;
             var joined = WrappedLines.Join([.. lines.GetRange(i, end - i).Select(l => l.Content)]).ToList();
@@ -195,13 +198,15 @@ public static partial class MailText
         }
         return written.ToString().Trim('\n');
 
-        (int Count, IEnumerable<string> Text) CodeAt(int first)
+        (int Count, IEnumerable<string> Text) CodeAt(int first, bool isIndentedCode)
         {
             var quotes = lines[first].Quotes;
             if (FencedCode.Length(Following) is > 0 and var fenced)
                 return (fenced, lines.GetRange(first, fenced).Select(l => l.Content));
             if (UnifiedDiff.Length(Following) is > 0 and var patch)
                 return (patch, Fenced("diff", lines.GetRange(first, patch).Select(l => l.Content)));
+            if (!isIndentedCode && IndentedProgram.Length(Following) is > 0 and var program)
+                return (program, Fenced("", lines.GetRange(first, program).Select(l => PrintedTable.WithoutTabs(l.Content))));
             if (PipeTable.Length(Following) is > 0 and var rows)
                 return (rows, lines.GetRange(first, rows).Select(l => PipeTable.Escaped(l.Content)));
             if (PrintedTable.Length(Following) is > 0 and var table)
@@ -219,6 +224,24 @@ public static partial class MailText
         }
     }
 
+    /// <summary>The prompt of Python looks like three quote marks. It is one if a line with "..." continues its statement.</summary>
+    private static void RestorePrompts(List<Line> lines)
+    {
+        for (var i = 1; i < lines.Count; i++)
+        {
+            var (quotes, content) = lines[i];
+            var isContinued = lines[i - 1].Quotes == quotes + Prompt.Length && lines[i - 1].Content.EndsWith(':');
+            if (!isContinued || !content.StartsWith("... ", StringComparison.Ordinal))
+                continue;
+            var first = i - 1;
+            while (first > 0 && lines[first - 1].Quotes == quotes + Prompt.Length)
+                first--;
+            for (i = first; i < lines.Count && (lines[i].Content.Length > 0 || lines[i].Quotes > quotes); i++)
+                if (lines[i].Quotes == quotes + Prompt.Length)
+                    lines[i] = new(quotes, $"{Prompt} {lines[i].Content}".TrimEnd());
+        }
+    }
+
     internal static Line LineOf(string given)
     {
         var line = Clean(given);
@@ -226,6 +249,13 @@ public static partial class MailText
         var quotes = Math.Min(MaxQuotes, marks.Value.Count(c => c == '>'));
         var content = (quotes == 0 ? line : line[marks.Length..]).TrimEnd();
         return new(quotes, quotes > 0 && content.StartsWith(' ') ? content[1..] : content);
+    }
+
+    /// <summary>Mail programs indent with no-break spaces, which Markdown does not count.</summary>
+    private static string WithPlainIndent(string line)
+    {
+        var text = line.AsSpan().TrimStart("> \t\u00A0");
+        return line.Contains('\u00A0') ? string.Concat(line[..^text.Length].Replace('\u00A0', ' '), text) : line;
     }
 
     /// <summary>A code block. Its fence is longer than any in the code.</summary>

@@ -4,12 +4,19 @@ using System.Text.RegularExpressions;
 namespace Connect.Node.Mail;
 
 /// <summary>
-/// Escapes the lines of one plain text, so that Markdown shows their characters. Addresses still become links, and lists stay lists.
+/// Escapes the lines of one plain text, so that Markdown shows their characters. Addresses still become links, lists stay lists,
+/// and other lines keep their indentation.
 /// </summary>
 internal sealed partial class MarkdownEscaper
 {
     /// <summary>A paragraph that is indented by this many columns is code, in which backslashes would be visible.</summary>
     private const int CodeIndent = 4;
+
+    /// <summary>One column is often left by a quote mark or a mail program, and means nothing.</summary>
+    private const int MinIndent = 2;
+
+    /// <summary>Markdown keeps this space, and the board shows it and those after it.</summary>
+    private const string KeptSpace = "&#32;";
 
     /// <summary>How many lines below the first item of a list are searched for its numbers.</summary>
     private const int MaxAhead = 100;
@@ -18,12 +25,18 @@ internal sealed partial class MarkdownEscaper
     private readonly Stack<(int Indent, int? Next)> _lists = new();
     private bool _inParagraph;
 
+    /// <summary>The indentation of the first line below the last item; null if there is none yet.</summary>
+    private int? _margin;
+
+    /// <summary>The last line was indented as far as code. As code, the next paragraph would lose that much of its indentation.</summary>
+    private bool _isDeep;
+
     /// <summary>The numbers of the coming items of the outermost list, if they do not count up.</summary>
     private Queue<int> _uncounted = new();
     private bool _areDates;
 
     /// <summary>Whether Markdown shows the next line as code. Such a line must not be escaped.</summary>
-    public bool IsCode(string line) => !_inParagraph && _lists.Count == 0 && IndentOf(line) >= CodeIndent;
+    public bool IsCode(string line) => !_inParagraph && !_isDeep && _lists.Count == 0 && IndentOf(line) >= CodeIndent;
 
     public void EndParagraph() => _inParagraph = false;
 
@@ -33,6 +46,7 @@ internal sealed partial class MarkdownEscaper
         EndParagraph();
         _lists.Clear();
         _uncounted.Clear();
+        _isDeep = false;
     }
 
     /// <param name="below">The following lines with the same quote level.</param>
@@ -41,12 +55,25 @@ internal sealed partial class MarkdownEscaper
         var (text, indent, isFirst) = (line.TrimStart(' ', '\t'), IndentOf(line), !_inParagraph);
         var space = isFirst && indent >= CodeIndent ? new string(' ', CodeIndent - 1) : line[..^text.Length];
         _inParagraph = true;
+        _isDeep = false;
         if (Item().Match(text) is { Success: true } item && IsItem(indent, NumberOf(item), below))
+        {
+            _margin = null;
             return $"{space}{item.Value.TrimEnd()} {Checkbox().Replace(Text(text[item.Length..]), @"\[")}";
+        }
         if (isFirst && indent == 0)
             _lists.Clear();
-        return space + Text(text);
+        var words = AfterPrompt().Replace(Text(text), spaces => Kept(spaces.Length));
+        if (_lists.Count > 0)
+        {
+            _margin = Math.Min(_margin ?? indent, indent);
+            return space + Kept(indent - _margin.Value) + words;
+        }
+        _isDeep = indent >= CodeIndent;
+        return (indent < MinIndent ? space : Kept(indent)) + words;
     }
+
+    private static string Kept(int columns) => columns < MinIndent ? "" : KeptSpace + new string(' ', columns - 1);
 
     /// <summary>Escapes a part of a line.</summary>
     public static string Inline(string text)
@@ -64,7 +91,7 @@ internal sealed partial class MarkdownEscaper
     /// <summary>Two bars mark a spoiler, except in tables.</summary>
     private static string Text(string text) => BlockStart().Replace(Inline(text), @"$0\").Replace("||", @"\|\|", StringComparison.Ordinal);
 
-    private static int IndentOf(string line) => PrintedTable.WithoutTabs(line).TakeWhile(c => c == ' ').Count();
+    internal static int IndentOf(string line) => PrintedTable.WithoutTabs(line).TakeWhile(c => c == ' ').Count();
 
     private static int? NumberOf(Match item) =>
         item.Groups["number"] is { Success: true } digits ? int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : null;
@@ -109,6 +136,10 @@ internal sealed partial class MarkdownEscaper
     /// <summary>The mark of an item. "+" is none, because it has a meaning in a list of advantages and disadvantages.</summary>
     [GeneratedRegex(@"^(?![-*\s]+$)(?:[-*]|(?<number>[1-9][0-9]{0,8})[.)])[ \t]+", RegexOptions.CultureInvariant)]
     private static partial Regex Item();
+
+    /// <summary>The indentation after the prompt of an interpreter, or after an unusual quote mark.</summary>
+    [GeneratedRegex(@"(?<=^[|:.]+) {2,}", RegexOptions.CultureInvariant)]
+    private static partial Regex AfterPrompt();
 
     [GeneratedRegex(@"^\[(?=[ xX]\]\s)", RegexOptions.CultureInvariant)]
     private static partial Regex Checkbox();
