@@ -21,7 +21,7 @@ public sealed class FormulaTests
         @"\begin{align} a &= b + c \\ d + e &= f \tag{*} \end{align}",
         @"f'(x) = \begin{cases} 1 & \text{if } x > 0 \\ -\frac{1}{2} & \text{otherwise} \end{cases}",
         @"\left[\begin{array}{cc|r} 1 & 0 & 12 \\ \hline 0 & 1 & 3 \end{array}\right] \boxed{x} \cancel{y}",
-        @"\overline{z} \underbrace{a+b}_{n} \xrightarrow{f} \operatorname{tr} A",
+        @"\mbox{if } \overline{z} \underbrace{a+b}_{n} \xrightarrow{f} \operatorname{tr} A",
         @"\sum_{i=1}^n \int_0^\infty \frac{\sqrt[3]{x^2+1}}{\binom{n}{k}} \, dx \quad \lim_{x \to 0} \sin x \pmod{n}",
         @"\mathbb{R} \mathcal{L} \mathscr{F} \mathbf{v} \boldsymbol{\alpha} \hat{a} \vec{v} \widehat{abc}",
         @"1 + \cfrac{1}{2 + \cfrac{1}{3 + \cfrac{1}{4 + \cfrac{1}{5 + \cfrac{1}{6 + \cfrac{1}{7 + \cfrac{1}{8}}}}}}}",
@@ -124,6 +124,16 @@ public sealed class FormulaTests
         }
         var many = await SetAsync(string.Concat(Enumerable.Range(0, 10).Select(i => $"$\\text{{{i}{new string('a', 990)}}}$ ")));
         Assert.Equal((FormulaHtml.MaxSource / 1000, 2), (many.QuerySelectorAll("math").Length, many.QuerySelectorAll("code").Length));
+    }
+
+    [Fact, Trait("Run", "slow")]
+    public async Task A_wrong_formula_is_explained()
+    {
+        var post = await SetAsync("$\\unknown x$ and $y$\n\n```math\n\\left( <b>\n```");
+        Assert.Equal(
+            [@"(Error in the formula: Unsupported function name: \unknown)", @"(Error in the formula: Expected '\right', got 'EOF')"],
+            post.QuerySelectorAll(":is(code, pre) + .formula-fault").Select(note => note.TextContent.Trim())
+        );
     }
 
     [Fact, Trait("Run", "slow")]

@@ -37,7 +37,7 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
     /// <summary>The rendered blocks, by the digest of a post. So only the text itself finds it, and an erased one never does.</summary>
     private readonly Cache<string, RenderedBlock[]> _known = new(MaxBytes)
     {
-        SizeOf = blocks => 300 + blocks.Sum(one => 60 + (16 * (one.Parts?.Capacity ?? 0)) + (2 * (one.Formula?.Length ?? 0))),
+        SizeOf = blocks => 300 + blocks.Sum(one => 60 + (16 * (one.Parts?.Capacity ?? 0)) + (2 * one.Formula.Length)),
     };
     private readonly LeakyBuckets<Use> _seconds = new(Budget.TotalSeconds, BudgetPeriod, time);
     private readonly TimeLimit _limit = new(time);
@@ -97,12 +97,17 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
             }
         }
         var (colored, at) = (new StringBuilder(2 * html.Length), 0);
-        var firstFormula = Array.FindIndex(parts, one => one.Formula is not null);
-        foreach (var (i, (block, (found, formula))) in blocks.Zip(parts).Index())
+        var firstFormula = Array.FindIndex(parts, one => one.Formula.Html is not null);
+        foreach (var (i, (block, (found, (formula, fault)))) in blocks.Zip(parts).Index())
         {
             if (formula is not null)
             {
                 colored.Append(html, at, block.Index - at).Append(i == firstFormula ? WithStyles(formula) : formula);
+                at = block.Index + block.Length;
+            }
+            else if (fault is not null)
+            {
+                colored.Append(html, at, block.Index + block.Length - at).Append(FormulaHtml.NoteOn(fault));
                 at = block.Index + block.Length;
             }
             if (found is null)
@@ -135,7 +140,7 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
         if (formulas.Count > 0)
             _formulas ??= new(Deadline, _limit);
         var began = _limit.Began = time.GetTimestamp();
-        var rendered = Array.ConvertAll(Split(blocks), parts => new RenderedBlock(parts, null));
+        var rendered = Array.ConvertAll(Split(blocks), parts => new RenderedBlock(parts, default));
         var made = _formulas?.Of(formulas.Select(block => (TextOf(block.Item), block.Item.Groups["pre"].Success))) ?? [];
         foreach (var (block, formula) in formulas.Zip(made))
             rendered[block.Index] = new(null, formula);
@@ -190,8 +195,8 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
     )]
     private static partial Regex Block();
 
-    /// <summary>The parts of code, or the HTML of a formula. Both are null if the block stays as it is.</summary>
-    private readonly record struct RenderedBlock(List<CodePart>? Parts, string? Formula);
+    /// <summary>The parts of code, or a formula. Both are empty if the block stays as it is.</summary>
+    private readonly record struct RenderedBlock(List<CodePart>? Parts, FormulaHtml.Result Formula);
 
     private sealed class TimeLimit(TimeProvider time) : Constraint
     {

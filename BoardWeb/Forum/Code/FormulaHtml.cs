@@ -1,4 +1,5 @@
 using System.Net;
+using Connect.BoardWeb.Data;
 using Jint;
 
 namespace Connect.BoardWeb.Forum.Code;
@@ -20,31 +21,40 @@ public sealed class FormulaHtml(TimeSpan deadline, Constraint limit) : IDisposab
     /// <summary>The characters of MathML for a post. Macros can make much of a short formula.</summary>
     private const int MaxMathMl = 250_000;
 
+    /// <summary>The characters of an explanation, which can repeat a name from the formula.</summary>
+    private const int MaxFault = 120;
+
+    /// <summary>What an explanation counts towards <see cref="MaxMathMl"/>, with its element.</summary>
+    private const int FaultLength = 2 * MaxFault;
+
     private readonly TemmlRenderer _temml = new(deadline, limit);
 
     /// <param name="formulas">Each with its dollar signs, which a fenced block does not have.</param>
-    /// <returns>Null for each one that is shown as typed.</returns>
-    public List<string?> Of(IEnumerable<(string Source, bool IsBlock)> formulas)
+    public List<Result> Of(IEnumerable<(string Source, bool IsBlock)> formulas)
     {
-        var (all, sourceLeft, mathLeft) = (new List<string?>(), MaxSource, MaxMathMl);
-        var made = new Dictionary<(string, bool), string?>();
+        var (all, sourceLeft, mathLeft) = (new List<Result>(), MaxSource, MaxMathMl);
+        var made = new Dictionary<(string, bool), Result>();
         foreach (var (source, isBlock) in formulas)
         {
             var fits = made.Count < MaxCount && source.Length <= Math.Min(MaxFormula, sourceLeft);
-            if (!made.TryGetValue((source, isBlock), out var html) && fits)
+            if (!made.TryGetValue((source, isBlock), out var result) && fits)
             {
                 sourceLeft -= source.Length;
-                made[(source, isBlock)] = html = Of(source.Trim(), isBlock, mathLeft);
+                made[(source, isBlock)] = result = Of(source.Trim(), isBlock, mathLeft);
             }
-            all.Add(html?.Length <= mathLeft ? html : null);
-            mathLeft -= all[^1]?.Length ?? 0;
+            all.Add(result.Length <= mathLeft ? result : default);
+            mathLeft -= all[^1].Length;
         }
         return all;
     }
 
+    /// <summary>The note after a wrong formula, in the current language.</summary>
+    public static string NoteOn(string fault) =>
+        $"<small class=\"hint formula-fault\"> {WebUtility.HtmlEncode(T["InPost.WrongFormula", fault])}</small>";
+
     public void Dispose() => _temml.Dispose();
 
-    private string? Of(string source, bool isBlock, int maxLength)
+    private Result Of(string source, bool isBlock, int maxLength)
     {
         var (tex, isDisplayed) = source switch
         {
@@ -53,23 +63,34 @@ public sealed class FormulaHtml(TimeSpan deadline, Constraint limit) : IDisposab
             ['$', .. var inner, '$'] => (inner, isBlock),
             _ => (source, isBlock),
         };
-        if (MathMlOf(tex, isDisplayed, maxLength) is not { } math)
-            return null;
+        var made = MathMlOf(tex, isDisplayed, maxLength);
+        if (made.Html is not { } math)
+            return made;
         // Quotes take the source. A wide formula scrolls, so people who use a keyboard must be able to focus it.
         var (tag, look) = (isBlock ? "div" : "span", isDisplayed ? "class=\"formula displayed\" tabindex=\"0\"" : "class=\"formula\"");
-        return $"<{tag} {look} data-formula=\"{WebUtility.HtmlEncode(source)}\">{math}</{tag}>";
+        return new($"<{tag} {look} data-formula=\"{WebUtility.HtmlEncode(source)}\">{math}</{tag}>", null);
     }
 
-    private string? MathMlOf(string tex, bool isDisplayed, int maxLength)
+    private Result MathMlOf(string tex, bool isDisplayed, int maxLength)
     {
         try
         {
-            return _temml.ToMathMl(tex, isDisplayed) is { } made && made.Length <= maxLength ? SafeMathMl.Of(made) : null;
+            var (made, fault) = _temml.ToMathMl(tex, isDisplayed);
+            if (fault.Length > 0)
+                return new(null, UserText.Cut(fault, MaxFault));
+            return made.Length > 0 && made.Length <= maxLength ? new(SafeMathMl.Of(made), null) : default;
         }
         catch (Exception)
         {
             // The interpreter throws if a formula is too slow, too large or nested too deeply. The page must still work.
-            return null;
+            return default;
         }
+    }
+
+    /// <param name="Html">Null if the formula is shown as typed.</param>
+    /// <param name="Fault">What is wrong with its TeX; null if that is not the reason.</param>
+    public readonly record struct Result(string? Html, string? Fault)
+    {
+        public int Length => Fault is null ? Html?.Length ?? 0 : FaultLength;
     }
 }

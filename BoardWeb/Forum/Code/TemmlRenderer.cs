@@ -15,13 +15,17 @@ internal sealed partial class TemmlRenderer : IDisposable
     /// <summary>The bytes that one formula can allocate, also for a moment. A macro can double its argument again and again.</summary>
     private const int MaxBytes = 128 << 20;
 
-    /// <summary>Each formula has its own macros. Before a board had formulas, its editor wrote a backslash before stars.</summary>
+    /// <summary>
+    /// Each formula has its own macros. Before a board had formulas, its editor wrote a backslash before stars. The other macros are usual
+    /// in LaTeX, but unknown to the library. The message of a wrong formula ends with its position and a copy of its source.
+    /// </summary>
     private const string Render = """
         (tex, displayMode) => {
+          const macros = { '\\*': '*', '\\mbox': '\\text', '\\ensuremath': '{#1}', '\\mathds': '\\mathbb' };
           try {
-            return temml.renderToString(tex, { displayMode, throwOnError: true, wrap: 'tex', macros: { '\\*': '*' } });
-          } catch {
-            return null;
+            return [temml.renderToString(tex, { displayMode, throwOnError: true, wrap: 'tex', macros }), ''];
+          } catch (error) {
+            return ['', error.name === 'ParseError' ? error.message.split(/ at (?:position \d|end of input)/)[0].trim() : ''];
           }
         }
         """;
@@ -48,19 +52,25 @@ internal sealed partial class TemmlRenderer : IDisposable
         ToMathMl(@"\sum_i \frac{x^2}{\sqrt{2}} = \begin{pmatrix} a & \text{b} \end{pmatrix}", isDisplayed: true);
     }
 
-    /// <summary>The output of the library, which is not yet <see cref="SafeMathMl"/>; null if the formula is wrong.</summary>
+    /// <summary>The output of the library, which is not yet <see cref="SafeMathMl"/>.</summary>
+    /// <returns>Without MathML if the formula is wrong. The library explains most faults, in English.</returns>
     /// <exception cref="Exception">The formula exceeds a limit of the interpreter.</exception>
-    public string? ToMathMl(string tex, bool isDisplayed)
+    public (string MathMl, string Fault) ToMathMl(string tex, bool isDisplayed)
     {
         // The library breaks the lines of a displayed formula only in an environment.
         var hasLines = isDisplayed && Environments().Replace(tex, "").Contains(@"\\", StringComparison.Ordinal);
-        return (hasLines ? Invoke($"\\begin{{gather*}}{tex}\n\\end{{gather*}}", isDisplayed) : null) ?? Invoke(tex, isDisplayed);
+        if (hasLines && Invoke($"\\begin{{gather*}}{tex}\n\\end{{gather*}}", isDisplayed) is { MathMl.Length: > 0 } lines)
+            return lines;
+        return Invoke(tex, isDisplayed);
     }
 
     public void Dispose() => _engine.Dispose();
 
-    private string? Invoke(string tex, bool isDisplayed) =>
-        _engine.Invoke(_render, tex, isDisplayed) is var result && result.IsString() ? result.AsString() : null;
+    private (string MathMl, string Fault) Invoke(string tex, bool isDisplayed)
+    {
+        var result = _engine.Invoke(_render, tex, isDisplayed).AsArray();
+        return (result[0].AsString(), result[1].AsString());
+    }
 
     [GeneratedRegex(@"\\begin.*\\end", RegexOptions.Singleline)]
     private static partial Regex Environments();

@@ -29,6 +29,9 @@ internal static partial class Formulas
             var tex = isDisplayed ? source[2..^2] : source[1..^1];
             if (IsProse(tex) || (BeginsVariable().IsMatch(text[found.Length..]) && !OnlyTex().IsMatch(tex)))
                 return 0;
+            // $5-$10, 5$ or 8$
+            if (Amounts().IsMatch(tex) && (before is '-' or '–' or '/' || NextIsPrice().IsMatch(text[found.Length..])))
+                return 0;
             var isFormula = isDisplayed ? !tex.Contains('\n') || HasSigns(tex) : FitsSingleDollars(tex);
             return isFormula ? found.Length : 0;
         }
@@ -86,6 +89,13 @@ internal static partial class Formulas
     /// <summary>What follows the dollar sign of a variable or a price.</summary>
     [GeneratedRegex(@"\A(?:_?[A-Za-z0-9]|[{(]|\.[0-9])")]
     private static partial Regex BeginsVariable();
+
+    [GeneratedRegex(@"\A[0-9][0-9.,]*(?:, [0-9][0-9.,]*)+\z")]
+    private static partial Regex Amounts();
+
+    /// <summary>The next dollar sign in the line ends a price.</summary>
+    [GeneratedRegex(@"\A[^$\r\n]{0,80}[0-9] ?\$(?![^\s.,;:!?)])")]
+    private static partial Regex NextIsPrice();
 
     /// <summary>What neither shells nor the paths of Windows have.</summary>
     [GeneratedRegex(@"\A\\[A-Za-z]|\^[*{\\]|[_\\]\{")]
