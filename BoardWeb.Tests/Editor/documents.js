@@ -19,7 +19,8 @@ export function generate(seed) {
   const oneOf = all => all[below(all.length)];
   const some = (most, make) => Array.from({ length: 1 + below(most) }, (_, i) => make(i));
   const text = () => some(3, () => oneOf(below(2) ? words : words.slice(0, 8)) + oneOf(['', ' '])).join('');
-  const marks = () => (below(2) ? [] : Object.values(schema.marks)).filter(() => !below(3))
+  const marks = () => (below(2) ? [] : Object.values(schema.marks))
+    .filter(type => type !== schema.marks.literal && !below(3))
     .map(type => type.create({ href: oneOf(['https://link.example/a_(b)?c&copy;', '/link/a|b c']) }));
   const line = breaks => some(5, () => {
     if (breaks && !below(7)) return schema.node('hard_break');
@@ -172,5 +173,47 @@ export function formulasShown(text) {
 
 /** A text in the editor's own spelling. */
 export const respelled = text => serialize(schema.node('doc', null, parse(text, '').content));
+
+/** The Markdown of a clipboard in the field for Markdown. */
+export const markdownOf = (html, plain, before, after) => markdown.markdownsOf({ html, plain }, before, after, true)[0].markdown;
+
+/** The state of an editor with a text, whose caret is at the sign ‸. */
+function stateOf(text) {
+  const { tr } = markdown.EditorState.create({ doc: parse(text).type.create(null, parse(text).content) });
+  tr.doc.descendants((node, pos) => {
+    if (node.text?.includes('‸')) tr.setSelection(tr.selection.constructor.near(tr.doc.resolve(pos + node.text.indexOf('‸'))));
+  });
+  tr.delete(tr.selection.from, tr.selection.from + 1);
+  return markdown.EditorState.create({ doc: tr.doc, selection: tr.selection });
+}
+
+function savedAfter(state, { change }) {
+  const { tr } = state;
+  change(tr);
+  return serialize(tr.doc);
+}
+
+/** Pastes a clipboard at the sign ‸ of a text, and saves it. */
+export const pastedAt = (text, html, plain) => savedAfter(stateOf(text), markdown.pastesOf(stateOf(text), html, plain)[0]);
+
+/**
+ * What is stored for a pasted text: the editor's guess, the readings as text and as code, and the guess from before the editor has loaded.
+ * Each also after it was opened again and written anew.
+ */
+export function pasted(text) {
+  const state = stateOf('‸');
+  const readings = markdown.pastesOf(state, '', text.replaceAll('\n', '\r\n')).filter(({ name }, i) => !i || name !== 'Markdown');
+  const early = markdown.markdownsOf({ html: '', plain: text }, '', '', false)[0].markdown;
+  return [...readings.map(reading => savedAfter(state, reading)), early].flatMap(stored => [stored, respelled(stored)]);
+}
+
+/** The text of a post as this browser shows it. */
+export function shown(html) {
+  const post = document.body.appendChild(Object.assign(document.createElement('div'), { className: 'prose', innerHTML: html }));
+  // biome-ignore lint/performance/useDomNodeTextContent: the styles decide which spaces readers get
+  const text = [...post.children].map(block => block.innerText.slice(0, block.matches('pre') ? -1 : undefined)).join('\n\n');
+  post.remove();
+  return text;
+}
 
 export { markdown };

@@ -162,6 +162,7 @@ public sealed partial class BrowserTests
             ("1. a\n2. ‹b\n3. c›", "2. b\n3. c"),
             ("```sh\n‹a\n  b›\n```", "```sh\na\n  b\n```"),
             ("a|‹b\n-|-\nc|d›", "|  | b |\n| --- | --- |\n| c | d |"),
+            ("‹a\n&#32;  b &#32;c›", "a\n&#32;  b &#32;c"),
             ("‹a\n\n- ›b", "a"),
             ("‹a\n\n1. [x] ›b", "a"),
             ("‹a\n\n> ›b", "a"),
@@ -173,7 +174,7 @@ public sealed partial class BrowserTests
             Assert.Equal(quote, await page.EvaluateAsync<string>("html => documents.quoted(html)", MarkdownText.ToHtml(post)));
         AssertNoFaults();
 
-        Task<string> ConvertAsync(params string[] all) => page.EvaluateAsync<string>("all => markdown.markdownOf(...all, '')", all);
+        Task<string> ConvertAsync(params string[] all) => page.EvaluateAsync<string>("all => documents.markdownOf(...all, '')", all);
     }
 
     /// <summary>The page's security policy is off, so that it hides nothing.</summary>
@@ -237,7 +238,7 @@ public sealed partial class BrowserTests
         }
         (string Plain, string Stored)[] pasted =
         [
-            ("\ufeff# a\r\n\r\n+ __b__", "# a\n\n+ **b**"),
+            ("\ufeff# a\r\n\r\n+ __b__ [c](http://d.example)", "# a\n\n+ **b** [c](http://d.example)"),
             (@"\\server\_old", @"\\\server\\\_old"),
             ("17. Juni", @"17\. Juni"),
         ];

@@ -77,9 +77,9 @@ public sealed partial class BrowserTests
         await KeysAsync(page, "r");
         await Assertions.Expect(EditorIn(page)).ToBeFocusedAsync();
 
-        await SelectAcrossAsync("# ab\n\ncd");
+        await SelectAcrossAsync("# ab\n\n[cd](https://tea.example/)");
         await page.Keyboard.InsertTextAsync(" spoken ");
-        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("# a spoken d");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("# a spoken [d](https://tea.example/)");
         AssertNoFaults();
 
         await SelectAcrossAsync("| ab | cd |\n| --- | --- |");

@@ -1,4 +1,3 @@
-using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Publishing;
 using Microsoft.Playwright;
@@ -6,7 +5,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Pages;
 
-/// <summary>Tasks, conflicts, discarded drafts and pasted prose.</summary>
+/// <summary>Tasks, conflicts and discarded drafts.</summary>
 public sealed partial class BrowserTests
 {
     [Fact]
@@ -101,45 +100,5 @@ public sealed partial class BrowserTests
         await page.RunAndWaitForResponseAsync(() => form.Locator("[name=discard]").ClickAsync(), "**/write/draft");
 
         Assert.DoesNotContain("draft:", await page.EvaluateAsync<string>("Object.keys(localStorage).join()"), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Pasted_prose_stays_prose_and_code_stays_code()
-    {
-        const string Letter = "Dear all,\n\n    the hall is ours on Friday, and we have the key.\n\nYours\n-- \nAnn Lee";
-        (string Html, string Plain, string Blocks)[] pasted =
-        [
-            ("", Letter, "p p p"),
-            ($"<pre>{Letter}</pre>", Letter, "p p p"),
-            ("", "\tFirst line\nand more.\n\n                Kiel, 3 May\n\nAnn\n--\nChair", "p p p"),
-            ("", "Best wishes\n--------------------\nAnn\n=\n~~~~~~~~\n+ 49 431 5", "p hr p"),
-            ("", "Bring:\n\n    - soup\n      - hot\n\n    Thank you", "p ul p"),
-            ("", "Minutes\n=======\n\n1. Fees\n\n    They stay.", "h3 ol"),
-            ("", "> Hello\n>\n>     indented\n> -- \n> Ben", "blockquote"),
-            ("", "Run this:\n\n    x = f(a, b);\n    print(x);", "p pre"),
-            ("", "# Setup\n\n    make tea", "h3 pre"),
-            ("", "def total(items):\n    s = sum(items)\n\n    return s", "pre"),
-        ];
-        var page = await WriterAsync("/c/general/new");
-        await using var browser = page.Context;
-        await page.Locator(".compose textarea").EvaluateAsync("text => text.focus()");
-        await EditorIn(page).WaitForAsync();
-        foreach (var isRich in (bool[])[true, false])
-        {
-            foreach (var (html, plain, blocks) in pasted)
-            {
-                var field = isRich ? EditorIn(page) : MarkdownIn(page);
-                await field.PressAsync("Control+a");
-                await field.PressAsync("Delete");
-                await field.EvaluateAsync(Paste, new[] { html, plain.ReplaceLineEndings("\r\n") });
-                var post = MarkdownText.ToHtml(await MarkdownIn(page).InputValueAsync());
-                var shown = new AngleSharp.Html.Parser.HtmlParser().ParseDocument(post).Body!;
-                Assert.Equal((plain, blocks), (plain, string.Join(' ', shown.Children.Select(block => block.LocalName))));
-                Assert.Empty(shown.QuerySelectorAll("blockquote pre, blockquote h4, li pre"));
-                Assert.DoesNotContain('\\', shown.TextContent);
-            }
-            await page.Locator("[data-tool=Markdown]").ClickAsync();
-        }
-        AssertNoFaults();
     }
 }

@@ -22,7 +22,7 @@ public sealed partial class BrowserTests
             else
                 Assert.Equal(
                     formulas,
-                    FormulaTests.FormulasIn(await page.EvaluateAsync<string>("t => markdown.markdownOf('', t, '', '')", body))
+                    FormulaTests.FormulasIn(await page.EvaluateAsync<string>("t => documents.markdownOf('', t, '', '')", body))
                 );
         }
         await AssertUndamagedAsync(
@@ -36,6 +36,9 @@ public sealed partial class BrowserTests
             "With $x^*$, $`y^*`$ and $\\wrong_*$\n\n```math\na \\\\ b\n```\n\nend",
             await CallAsync<string>("quoted", post.InnerHtml)
         );
+
+        foreach (var (html, markdown) in Clipboards.Formulas)
+            Assert.Equal(markdown, await page.EvaluateAsync<string>("html => documents.pastedAt('‸', html, 'plain')", html));
 
         // Random words and formats have dollar signs too.
         var texts = await page.EvaluateAsync<string[]>("Array.from({ length: 200 }, (_, seed) => documents.written(seed))");
@@ -54,7 +57,8 @@ public sealed partial class BrowserTests
         try
         {
             var longLine =
-                $"In a line ${FormulaTests.Usual[^1]}$ and $\\frac{{a}}{{b}} + \\sqrt{{x_1^2}}$, $\\text{{{new string('w', 80)}}}$.";
+                $"In a line ${FormulaTests.Usual[^1]}$ and $\\frac{{a}}{{b}} + \\sqrt{{x_1^2}}$, $\\text{{{new string('w', 80)}}}$."
+                + @" $\wrong$";
             var topic = await ring.TopicAsync(body: string.Concat(FormulaTests.Usual.Select(tex => $"$$\n{tex}\n$$\n")) + longLine);
             var page = await WriterAsync($"/t/{topic}");
             await using var browser = page.Context;
@@ -85,6 +89,8 @@ public sealed partial class BrowserTests
             Assert.True(
                 await page.Locator(".formula.displayed").Nth(FormulaTests.Usual.Length - 1).EvaluateAsync<bool>("f => f.scrollWidth > 360")
             );
+            var letter = page.Locator(".formula:not(.displayed) mfrac > mi").First;
+            Assert.True(await letter.EvaluateAsync<bool>("letter => parseFloat(getComputedStyle(letter).fontSize) >= 14"));
             await ShowAsync(page, "formulas");
             AssertNoFaults();
         }

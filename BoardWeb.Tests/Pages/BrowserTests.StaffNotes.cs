@@ -36,7 +36,8 @@ public sealed partial class BrowserTests
         await page.GetByRole(AriaRole.Button, new() { Name = "Write a note for staff" }).ClickAsync();
         await ArriveAsync(page, "/staff-note/");
         await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("This account");
-        await EditorIn(page).FillAsync("This account has offered **tickets** before.");
+        await EditorIn(page).FillAsync("This account has offered");
+        await page.Keyboard.TypeAsync(" **tickets** before.");
         await VisitAsync(page, $"/t/{topic}");
         await Assertions.Expect(MarkdownIn(page)).ToBeEmptyAsync();
         await VisitAsync(page, $"/staff-note/{topic}");

@@ -3,6 +3,31 @@ namespace Connect.BoardWeb.Tests.Pages;
 /// <summary>Clipboards in the form that programs write them, shortened, with the Markdown that they become.</summary>
 internal static class Clipboards
 {
+    /// <summary>Formulas of other sites, for a board with formulas. Browsers can leave out the source that a page hides.</summary>
+    public static readonly (string Html, string Markdown)[] Formulas =
+    [
+        (
+            """
+            Take <span class="katex"><span class="katex-mathml"><math><semantics><mfrac><mn>1</mn><mn>2</mn></mfrac></semantics></math>
+            </span><span class="katex-html" aria-hidden="true"><span>2</span><span>1</span></span></span> of the dose
+            """,
+            @"Take $\frac{1}{2}$ of the dose"
+        ),
+        (
+            """
+            <p>So</p><span class="katex-display"><span class="katex"><math display="block"><semantics><mi>x</mi>
+            <annotation encoding="application/x-tex">\bar x_1</annotation></semantics></math>
+            <span class="katex-html">x1</span></span></span>
+            """,
+            "So\n\n```math\n\\bar x_1\n```"
+        ),
+        ("<math><msup><mn>10</mn><mn>2.5</mn></msup><mo>−</mo><msqrt><mi>x</mi></msqrt></math>", @"$10^{2.5}-\sqrt{x}$"),
+        (
+            """<span class="mwe-math-element"><img src="https://tea.example/a.svg" alt="{\displaystyle a^{2}}"></span>""",
+            @"${\displaystyle a^{2}}$"
+        ),
+    ];
+
     /// <summary>The name, the rich version, the plain version, and the result; null if the plain version stays.</summary>
     public static readonly (string Name, string Html, string Plain, string? Markdown)[] All =
     [
@@ -102,6 +127,38 @@ internal static class Clipboards
             """,
             "§ 3 …",
             "§ 3 **Fees**\n\na) Tea\n\n3. Mai\n\n17) Mai\n\n"
+        ),
+        (
+            "Word, with a comment and tracked changes",
+            """
+            <p>We sold <a style='mso-comment-reference:A_1'>the boat</a><span class=MsoCommentReference><![if !supportAnnotations]><a
+            class=msocomanchor href="#_msocom_1">[A1]</a><![endif]></span> for <span class=msoDel><del
+            cite="mailto:Ann">90</del></span><span
+            class=msoIns><ins cite="mailto:Ann">50</ins></span> euro.</p>
+            <div style='mso-element:comment-list'><hr class=msocomoff>
+            <div style='mso-element:comment'><p>Nobody else wanted it.</p></div></div>
+            """,
+            "We sold the boat[A1] for 9050 euro.\nNobody else wanted it.",
+            "We sold the boat for 50 euro."
+        ),
+        (
+            "Word for the web",
+            """
+            <div class="ListContainerWrapper"><ol start="1"><li data-aria-level="1"><p class="Paragraph">Welcome</p></li></ol></div>
+            <div class="ListContainerWrapper"><ol start="2"><li data-aria-level="1"><p><b>Reports</b></p></li></ol></div>
+            <div><div class="ListContainerWrapper"><ul><li data-aria-level="2"><p>Chair</p></li></ul></div>
+            <div class="ListContainerWrapper"><ul><li data-aria-level="2"><p><span
+            class="TrackChangeTextDeletion">No </span>Cash</p></li></ul>
+            </div></div><div class="ListContainerWrapper"><ol start="3"><li data-aria-level="1"><p>Vote</p></li></ol></div>
+            """,
+            "Welcome …",
+            "1. Welcome\n2. **Reports**\n   - Chair\n   - Cash\n3. Vote\n\n"
+        ),
+        (
+            "powers and indexes",
+            "10<sup>2.5</sup>, 2<sup>n</sup>, x<sub>i+1</sub>, Ca<sup>2+</sup>, 1<sup>st</sup> tea<sup>[1]</sup>",
+            "102.5 …",
+            @"10^(2.5), 2^n, x\_(i+1), Ca²⁺, 1st tea\[1]"
         ),
         ("numbers of items", "<ol><li value=3>a<li>b<li value=17>c</ol>", "a\nb\nc", "3. a\n4. b\n\n17) c\n\n"),
         ("power in Google Docs", "<p>10<span style='vertical-align:super'>3</span></p>", "103", "10³"),

@@ -7,6 +7,7 @@ import { uploads } from './files.js';
 import { formulas, markdownOfRange } from './markdown/index.js';
 import { convert, plainSurface } from './plain.js';
 import { preview } from './preview.js';
+import { readings } from './readings.js';
 import { richSurface } from './rich.js';
 import { fieldOf, inPage, inPost, inRecipients, mention, suggest } from './suggestions.js';
 import { loadPopups, toolbar } from './toolbar.js';
@@ -15,7 +16,7 @@ export { editHere } from './in-place.js';
 export * as markdown from './markdown/index.js';
 
 /** @typedef {Record<string, string>} Words See EditorField.Words. */
-/** @typedef {{ html: string, plain: string, rtf: string, details?: string }} Pasted See htmlOf for the details. */
+/** @typedef {{ html: string, plain: string, rtf: string, details?: string, isMarkdown?: boolean }} Pasted See htmlOf for the details. */
 /** @typedef {{ at: number, tool?: string, pasted?: Pasted }} Step What the author did at a position of the field. */
 
 /**
@@ -81,7 +82,8 @@ export async function equip(host) {
   let surface = plain;
   const tools = toolbar(bar, words, () => surface);
   const files = uploads(host, words, () => surface);
-  const rich = richSurface(host, words, files, tools.update);
+  const offer = readings(host, words);
+  const rich = richSurface(host, words, files, offer, tools.update);
   const showPreview = isPost ? preview(host) : undefined;
 
   /**
@@ -109,6 +111,7 @@ export async function equip(host) {
       await settled(host);
     }
     show(isPlain);
+    offer([]);
     try {
       localStorage.setItem('editor', isPlain ? 'markdown' : 'rich');
     } catch {
@@ -119,7 +122,7 @@ export async function equip(host) {
   /** @param {Step} step */
   function run({ tool, pasted, at }) {
     if (text.readOnly) return;
-    if (pasted) files.takePictures(convert(host, pasted, at), pasted.rtf);
+    if (pasted) files.takePictures(convert(host, pasted, at, offer), pasted.rtf);
     else if (tool === 'Markdown') void toggle();
     else if (tool === 'Preview') showPreview?.();
     else if (tool) tools.use(tool);
@@ -139,7 +142,7 @@ export async function equip(host) {
     surface.quote(markdown, isTold ? '' : `${mention(author)} `, text.value !== before);
   }
 
-  const pastes = steps.flatMap(({ pasted, at }) => (pasted ? { pictures: convert(host, pasted, at), rtf: pasted.rtf } : []));
+  const pastes = steps.flatMap(({ pasted, at }) => (pasted ? { pictures: convert(host, pasted, at, offer), rtf: pasted.rtf } : []));
   const isSwitched = steps.some(step => step.tool === 'Markdown');
   show(form.classList.contains('markdown'), host.isTyped && !isSwitched ? steps : undefined);
   for (const step of steps.splice(0)) if (step.tool) run(step);

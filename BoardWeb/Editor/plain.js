@@ -1,7 +1,7 @@
 // Writing in plain Markdown, in the form's own field.
 
 import { isTile } from './files.js';
-import { htmlOf, markdownOf } from './markdown/index.js';
+import { htmlOf, markdownsOf } from './markdown/index.js';
 import { continueLists, formats, lineParts } from './plain-formats.js';
 import { fieldOf } from './suggestions.js';
 
@@ -98,21 +98,47 @@ function marksOfFiles(host) {
 }
 
 /**
- * Replaces pasted plain text by the Markdown of its rich version.
+ * Replaces a pasted text by the Markdown of its most likely reading.
  * @param {Host} host
  * @param {Pasted} pasted
  * @param {number} at Where it was pasted.
+ * @param {import('./readings.js').Offer} offer
  * @returns The pictures that Markdown cannot name.
  */
-export function convert(host, { html, plain, details }, at) {
+export function convert(host, { html, plain, details, isMarkdown }, at, offer) {
   const { value } = host.text;
-  /** @type {import('./files.js').Picture[]} */
-  const pictures = [];
   const from = value.startsWith(plain, at) ? at : value.indexOf(plain);
-  const markdown = markdownOf(htmlOf(html, details ?? ''), plain, value.slice(0, from), value.slice(from + plain.length), pictures);
+  const [before, after] = [value.slice(0, from), value.slice(from + plain.length)];
+  const clipboard = { html: htmlOf(html, details ?? ''), plain, wanted: isMarkdown ? /** @type {const} */ ('Markdown') : undefined };
+  const all = markdownsOf(clipboard, before, after, host.form.classList.contains('markdown'));
+  let shown = plain;
+
+  /** @param {(typeof all)[number]} one */
+  function show(one) {
+    // The editor may have taken the place of the field by now.
+    if (host.text.hidden) host.insert(host.text, one.markdown, from, from + shown.length);
+    else if (one.markdown !== shown) replaceQuietly(host, one.markdown, from, from + shown.length);
+    shown = one.markdown;
+    offer(all.filter(other => other !== one).map(other => ({ name: other.name, choose: () => show(other) })));
+  }
   // The author may have changed it already, or pasted the address of a link.
-  if (from >= 0 && markdown !== plain && !value.endsWith('](', from)) replaceQuietly(host, markdown, from, from + plain.length);
-  return pictures.map(({ src, alt }) => ({ src, alt }));
+  if (from >= 0 && !before.endsWith('](')) show(all[0]);
+  return (all[0].pictures ?? []).map(({ src, alt }) => ({ src, alt }));
+}
+
+/**
+ * Says in the clipboard that a part of the field is Markdown, so that it keeps its meaning when it is pasted on this board.
+ * @param {Host} host
+ */
+function markCopies({ text, insert }) {
+  for (const type of /** @type {const} */ (['copy', 'cut']))
+    text.addEventListener(type, event => {
+      const selected = text.value.slice(text.selectionStart, text.selectionEnd);
+      if (!selected || !event.clipboardData) return;
+      for (const format of ['text/plain', 'text/markdown']) event.clipboardData.setData(format, selected);
+      event.preventDefault();
+      if (type === 'cut') insert(text, '');
+    });
 }
 
 /**
@@ -123,6 +149,7 @@ export function plainSurface(host) {
   const { text, insert } = host;
   const tools = formats(host);
   continueLists(host);
+  markCopies(host);
   return {
     ...fieldOf(text, insert),
     focus: () => text.focus({ preventScroll: true }),

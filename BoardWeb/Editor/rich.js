@@ -22,16 +22,17 @@ import { evenRows } from './rich-tables.js';
  * @param {Host} host
  * @param {Words} words
  * @param {ReturnType<typeof import('./files.js').uploads>} files
+ * @param {import('./readings.js').Offer} offer
  * @param {() => void} moved Is called when the formats at the caret may have changed.
  * @returns {Surface & { show(typed?: Step[]): void, hide(): void }} With the steps of a text that was just typed, its keys are repeated.
  */
-export function richSurface(host, words, files, moved) {
+export function richSurface(host, words, files, offer, moved) {
   const { form, text, fault } = host;
   const { id } = text;
   const label = part(form, `label[for="${id}"]`);
   const stored = storedIn(text);
   const plugins = [
-    clipboard(files), ...typing(), gapCursor(), ...keys, history(), dropCursor({ color: 'currentColor' }), evenRows, lastParagraph,
+    clipboard(files, offer), ...typing(), gapCursor(), ...keys, history(), dropCursor({ color: 'currentColor' }), evenRows, lastParagraph,
     replacing, places, looks(words),
   ];
   /** The text of the field that the view shows. */

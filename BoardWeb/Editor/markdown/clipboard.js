@@ -1,17 +1,18 @@
 // Makes content of what is pasted or selected.
 
 import { DOMParser, Fragment, Slice } from 'prosemirror-model';
-import { Transform } from 'prosemirror-transform';
 import { addressOf } from './addresses.js';
-import { parse } from './document.js';
 import { reduceHtml } from './foreign-html.js';
-import { asCode, asMarkdown, asWritten, isCode, isName, markdownOfText } from './plain-text.js';
-import { isLetter } from './prose.js';
+import { isInFormula } from './formulas.js';
+import { isMarkdown, isOneLine, readingsOf } from './plain-text.js';
 import { schema } from './schema.js';
+import { divide } from './source.js';
 import { writeBlocks } from './write.js';
 
 /** @import { Node, ResolvedPos } from 'prosemirror-model' */
 /** @import { Transaction } from 'prosemirror-state' */
+/** @import { Transform } from 'prosemirror-transform' */
+/** @import { Name } from './plain-text.js' */
 /** @typedef {{ src: string, alt: string, pos: number }} Picture A picture that readers could not open, and where it was. */
 
 const { nodes, marks } = schema;
@@ -38,7 +39,7 @@ const isMissing = node => node.type === nodes.image && !addressOf(node.attrs.src
  * @param {Transform} change
  * @returns {Picture[]}
  */
-function removeMissingPictures(change) {
+export function removeMissingPictures(change) {
   /** @type {Picture[]} */
   const pictures = [];
   change.doc.descendants((node, pos) => {
@@ -64,18 +65,22 @@ export function htmlOf(html, details) {
  * @param {string} html
  * @param {string} plain
  * @param {boolean} isInLine A few words of a heading or a list are then no heading or list.
- * @returns {{ doc?: Node, isCode?: boolean, language?: string }} Code is what editors and terminals copy.
+ * @returns {{ doc?: Node, wanted?: Name, language?: string }} Code is what editors and terminals copy.
  */
-function read(html, plain, isInLine) {
+export function read(html, plain, isInLine) {
   // Browsers copy an address as a link with the title of its page.
   if (!html || /^https?:\S+$/.test(plain.trim())) return {};
-  const { body, isCode: isFromEditor, isFormatted, isMonospaced } = reduceHtml(html);
-  const block = body.querySelector('pre');
-  if (isLetter(plain) && (isFromEditor || block?.textContent?.trim() === body.textContent?.trim())) return {};
+  const { body, isCode: isFromEditor, isFormatted, isAltered, isMonospaced } = reduceHtml(html);
+  const [block, parts] = [body.querySelector('pre'), divide(plain.trim())];
+  const language = block?.dataset.language;
+  // Mail programs show letters in the same font as code.
+  const isLetter = !language && /\p{L}[.!?。]\s*\n\s*\n|,\n\n/u.test(plain) && !parts.some(part => part.isCode);
+  if (isLetter && (isFromEditor || block?.textContent?.trim() === body.textContent?.trim())) return {};
   // Editors and terminals also write bold words, links and tables of lines, and in fonts that are not known here.
   const hasOnlyLooks = isMonospaced || !body.querySelector('a, img, code, pre, li, table, blockquote, h1, h2, h3, h4, h5, h6, .spoiler');
-  if (plain && (isFromEditor || (hasOnlyLooks && plain.trim().includes('\n') && isCode(plain))))
-    return { isCode: true, language: block?.dataset.language };
+  const isProgram = hasOnlyLooks && !isAltered && !isOneLine(plain) && !isMarkdown(plain) && parts.every(part => part.isCode);
+  // A few words from a terminal are only words within a sentence.
+  if (plain && (isFromEditor || isProgram)) return isInLine && isOneLine(plain) ? {} : { wanted: 'Code', language };
   if (plain && !isFormatted) return {};
   const doc = documentOf(body);
   let only = doc;
@@ -86,26 +91,17 @@ function read(html, plain, isInLine) {
 }
 
 /**
- * What a plain text most likely is, and what else it can be.
- * @param {string} text It is not blank.
- * @param {ReturnType<typeof read>} origin
- * @param {boolean} isProse See markdownOfText.
- * @param {boolean} isInLine
- * @returns {{ doc: Node, other?: Node, markdown?: string }} With its Markdown, if it is read as that.
+ * Word processors and terminals have further characters for the end of a line.
+ * @param {string} plain
  */
-function readPlain(text, origin, isProse, isInLine) {
-  const isOneLine = !text.trim().includes('\n');
-  // A few words from a terminal are only words within a sentence.
-  if (isCode(text) || (origin.isCode && !(isOneLine && isInLine)))
-    return { doc: asCode(text, isInLine, origin.language), other: isOneLine ? asWritten(text) : asMarkdown(text, text) };
-  const markdown = markdownOfText(text, isProse);
-  const doc = asMarkdown(text, markdown);
-  const isNoBlock = isOneLine && doc.child(0).type !== nodes.paragraph && (isInLine || doc.child(0).type.spec.code || /^ *\d/.test(text));
-  if (isNoBlock) return { doc: asWritten(text), markdown: text };
-  if (origin.isCode || isName(text)) return { doc: asWritten(text), other: asMarkdown(text, text) };
-  if (doc.content.eq(asWritten(text).content)) return { doc, markdown };
-  return { doc, markdown, other: isOneLine ? asWritten(text) : asCode(text, false) };
-}
+export const linesOf = plain => plain.replace(/\r\n|[\r\v\x85\u2028\u2029]/g, '\n').replace(/^\ufeff|\0/g, '');
+
+/**
+ * A few plain words need no other reading.
+ * @type {<T extends { name?: Name }>(readings: T[], text: string) => T[]}
+ */
+export const worthOffering = (readings, text) =>
+  (isOneLine(text) && readings[0].name === 'Text' && readings[1].name === 'Code' ? readings.slice(0, 1) : readings);
 
 /**
  * All words and pictures of a document in one line.
@@ -113,39 +109,44 @@ function readPlain(text, origin, isProse, isInLine) {
  * @returns {Node[]}
  */
 function lineOf(block) {
-  if (block.isInline) return [block.type === nodes.image ? block : schema.text(block.textContent.replaceAll('\n', ' '), block.marks)];
+  if (block.type === nodes.image || block.type === nodes.dollar) return [block];
+  if (block.isInline) return [schema.text(block.textContent.replaceAll('\n', ' '), block.marks)];
   const line = block.children.flatMap((child, i) => (i && child.isBlock ? [schema.text(' '), ...lineOf(child)] : lineOf(child)));
   return block.type === nodes.spoiler_block ? line.map(node => node.mark(marks.spoiler.create().addToSet(node.marks))) : line;
 }
 
-/**
- * Replaces the selection by a clipboard.
- * @param {Transaction} tr
- * @param {string} html The rich version; empty if there is none.
- * @param {string} plain
- * @param {(change: (tr: Transaction) => void) => void} [offer] Gets the other reading of a plain text, if it has one.
- */
-export function paste(tr, html, plain, offer) {
-  const { $from, $to } = tr.selection;
-  const text = plain.replace(/\r\n?/g, '\n').replace(/^\ufeff|\0/g, '');
-  const isInLine = $from.parent.inlineContent && $from.parentOffset > 0;
-  const isVerbatim = $from.parent.type.spec.code || (!text.includes('\n') && marks.code.isInSet(tr.storedMarks ?? $from.marks()));
-  const origin = isVerbatim ? {} : read(html, text, isInLine);
-  if (origin.doc) return insert(tr, origin.doc, text);
-  if (isVerbatim || !text.trim() || isPartOfWord($from.nodeBefore?.text ?? '', text)) {
-    if (text) tr.insertText(isVerbatim ? text : text.replaceAll('\n', ' '));
-    return [];
-  }
-  const { doc, other } = readPlain(text, origin, html !== '', isInLine || hasOnlyLine($from, $to));
-  if (other && !other.content.eq(doc.content)) offer?.(change => insert(change, other, text));
-  return insert(tr, doc, text);
-}
+/** @param {ResolvedPos} $pos */
+const isInCell = $pos => [nodes.table_cell, nodes.table_header].includes($pos.parent.type);
 
 /**
- * Code without a space before it continues something, such as an address.
- * @type {(before: string, text: string) => boolean}
+ * The ways to replace the selection by a clipboard. The most likely one is the first.
+ * @param {Pick<Transaction, 'selection' | 'storedMarks'>} state
+ * @param {string} html The rich version; empty if there is none.
+ * @param {string} plain
+ * @param {Name} [wanted] The reading of the plain version, if it is known.
+ * @returns {{ name?: Name, change: (tr: Transaction) => Picture[] }[]}
  */
-const isPartOfWord = (before, text) => /[^\s("„“:]$/.test(before.slice(-1)) && !text.includes('\n') && isCode(text);
+export function pastesOf({ selection: { $from, $to }, storedMarks }, html, plain, wanted) {
+  const text = isInCell($from) ? linesOf(plain).replace(/^\n+|\n+$/g, '').replaceAll('\n', ' ') : linesOf(plain);
+  const line = $from.parent.inlineContent ? $from.parent.textBetween(0, $from.parentOffset, '', leaf => leaf.textContent || '\ufffc') : '';
+  const isInSpan = !text.includes('\n') && marks.code.isInSet(storedMarks ?? $from.marks());
+  const isVerbatim = $from.parent.type.spec.code || isInSpan;
+  const origin = isVerbatim ? {} : read(html, linesOf(plain), line !== '');
+  const { doc } = origin;
+  if (doc) return [{ change: tr => insert(tr, doc, text) }];
+  const continuesFormula = !text.includes('\n') && !/\$\d[^$]*$/.test(line) && isInFormula(line, line.length);
+  if (isVerbatim || continuesFormula || !text.trim()) {
+    /** @param {Transaction} tr */
+    const change = tr => {
+      if (text) tr.insertText(isVerbatim ? text : text.replaceAll('\n', ' '));
+      return [];
+    };
+    return [{ change }];
+  }
+  const place = { before: line.slice(-1).replace('\n', ''), isInLine: line !== '' || hasOnlyLine($from, $to) };
+  return worthOffering(readingsOf(text, place, { wanted, ...origin }), text)
+    .map(reading => ({ name: reading.name, change: tr => insert(tr, reading.doc, text) }));
+}
 
 /**
  * Whether a line goes on after a selection, or its place takes no block.
@@ -161,14 +162,13 @@ const hasOnlyLine = ($from, $to) => $from.parent.inlineContent && ($to.parentOff
  */
 function insert(tr, doc, text) {
   const { $from } = tr.selection;
-  const around = tr.storedMarks ?? $from.marks();
-  const isInCell = [nodes.table_cell, nodes.table_header].includes($from.parent.type);
+  const around = marks.literal.removeFromSet(tr.storedMarks ?? $from.marks());
   /** @param {Node | null} block */
   const isParagraph = block => block?.type === nodes.paragraph;
-  if (isInCell || (doc.childCount === 1 && isParagraph(doc.firstChild))) {
-    const line = isInCell ? lineOf(doc) : [...doc.child(0).children];
-    if (/^ +\S/.test(text)) line.unshift(schema.text(' '));
-    if (/\S +$/.test(text)) line.push(schema.text(' '));
+  if (isInCell($from) || (doc.childCount === 1 && isParagraph(doc.firstChild))) {
+    const line = isInCell($from) ? lineOf(doc) : [...doc.child(0).children];
+    if (/^ +\S/.test(text) && line[0]?.text?.[0] !== ' ') line.unshift(schema.text(' '));
+    if (/\S +$/.test(text) && !line.at(-1)?.text?.endsWith(' ')) line.push(schema.text(' '));
     const marked = line.map(node => node.mark(node.marks.reduce((set, mark) => mark.addToSet(set), around)));
     tr.replaceSelection(new Slice(Fragment.from(marked), 0, 0));
     // The author's next words are no code.
@@ -178,53 +178,6 @@ function insert(tr, doc, text) {
     tr.replaceSelection(new Slice(blocks, Number(isParagraph(blocks.firstChild)), Number(isParagraph(blocks.lastChild))));
   }
   return removeMissingPictures(tr);
-}
-
-/**
- * Whether a place in Markdown is within code or a formula.
- * @param {string} before
- * @param {string} after
- */
-function isInCode(before, after) {
-  const line = before.slice(before.lastIndexOf('\n') + 1);
-  const counts = [before.match(/^[ >]*(?:(?:[-*+]|\d+[.)]) +)?(?:```|~~~)/gm), before.match(/\$\$/g), line.match(/(?<!\\)`+/g)];
-  return counts.some(signs => (signs ?? []).length % 2 === 1) || /^(?: {4}|\t)\s*(?![-*+\d\s])/.test(line)
-    || (/\$\S|\$$/.test(line) && /^.*?(?<! )\$(?!\w)/.test(after));
-}
-
-/**
- * The Markdown of a clipboard.
- * @param {string} html The rich version.
- * @param {string} plain The plain version. It counts if there is no formatting, and for code.
- * @param {string} before The text before the place where it is pasted.
- * @param {string} after The text after that place.
- * @param {{ src: string, alt: string }[]} pictures Gets those that were left out.
- */
-export function markdownOf(html, plain, before, after, pictures = []) {
-  if (isInCode(before, after)) return plain;
-  const origin = read(html, plain, /[^\n]$/.test(before));
-  let { doc } = origin;
-  if (!doc) {
-    if (!plain.trim() || isPartOfWord(before, plain)) return plain;
-    // The author has moved a part of their Markdown.
-    const hasEscapes = plain.includes('\\') && !plain.replace(/\\[!-/:-@[-`{-~]/g, '').includes('\\');
-    if (hasEscapes && !origin.isCode && !isCode(plain.replace(/\\./g, ''))) return plain;
-    const reading = readPlain(plain, origin, false, /[^\n]$/.test(before) || /^[^\n]/.test(after));
-    // Indented lines directly below others can continue a list.
-    const continues = /^\s/.test(plain) && /\S *\n? *$/.test(before);
-    // A text that Markdown shows correctly gets no backslashes.
-    if (parse(plain, '').content.eq(reading.doc.content) || (continues && reading.markdown)) return plain;
-    if (reading.markdown === plain && !plain.includes('\\')) return plain;
-    if (reading.markdown && parse(reading.markdown, '').content.eq(reading.doc.content)) return reading.markdown;
-    doc = reading.doc;
-  }
-  const change = new Transform(doc);
-  pictures.push(...removeMissingPictures(change));
-  const markdown = writeBlocks(change.doc.children).join('\n\n');
-  if (!markdown) return plain;
-  if (doc.children.every(block => block.type === nodes.paragraph))
-    return (/^ /.test(plain) ? ' ' : '') + markdown + (/ $/.test(plain) ? ' ' : '');
-  return (before && '\n\n'.slice(/\n*$/.exec(before.slice(-2))?.[0].length)) + markdown + '\n\n'.slice(/^\n*/.exec(after)?.[0].length);
 }
 
 /**
@@ -274,7 +227,7 @@ export function markdownOfRange(range) {
   for (let x = 0; x < (skipped ?? 0); x++) holder.querySelector('tr')?.insertCell(0);
   removeEmptyEdge(holder, 'firstChild');
   removeEmptyEdge(holder, 'lastChild');
-  for (const text of holder.querySelectorAll('.as-typed')) text.setAttribute('data-style', 'white-space: pre');
+  for (const text of holder.querySelectorAll('p.as-typed')) text.setAttribute('data-style', 'white-space: pre');
   for (const heading of holder.querySelectorAll('h3, h4, h5, h6')) heading.setAttribute('data-level', `${Number(heading.tagName[1]) - 2}`);
   // As in the clipboard, addresses are absolute.
   for (const link of holder.querySelectorAll('a')) link.setAttribute('href', link.href);

@@ -1,5 +1,7 @@
 // Each program writes its own kind of HTML. This reduces it to the plain elements that the schema reads.
 
+import { reduceFormulas, writeSmall } from './foreign-formulas.js';
+
 /** @typedef {{ del?: boolean, strong?: boolean, em?: boolean, code?: boolean }} Look */
 
 const blocks = 'p, div, h1, h2, h3, h4, h5, h6, ul, ol, li, blockquote, pre, hr, dl, dt, dd, table, caption, thead, tbody, tfoot, tr, '
@@ -7,6 +9,9 @@ const blocks = 'p, div, h1, h2, h3, h4, h5, h6, ul, ol, li, blockquote, pre, hr,
 const formatted = 'a, img, strong, em, del, code, pre, hr, li, table, blockquote, h1, h2, h3, h4, h5, h6, details, .spoiler, [data-note]';
 const invisible = 'script, noscript, template, title, meta, xml, svg, select, textarea, iframe, object, colgroup, [hidden], '
   + 'button:not(:is(h1, h2, h3, h4, h5, h6, dt) > [aria-expanded])';
+/** The comments and tracked deletions of Word, on a computer and on the web. */
+const notes = '[data-style*="mso-element:comment"], .MsoCommentReference, .msocomanchor, .msoDel, del[cite^="mailto:"], '
+  + '[class*=TrackChangeTextDeletion]';
 const monospace = /^[^,]*(mono(?!type)|courier|consolas|menlo|monaco|console|\bcode\b)/;
 
 /** A joined cell can ask for a thousand columns. */
@@ -14,22 +19,25 @@ const maxSpan = 50;
 
 /**
  * @param {string} html
- * @returns {{ body: HTMLElement, isCode: boolean, isMonospaced: boolean, isFormatted: boolean }} Editors and terminals copy code.
+ * @returns {{ body: HTMLElement, isCode: boolean, isMonospaced: boolean, isAltered: boolean, isFormatted: boolean }} Editors and terminals
+ *   copy code. An altered text says something else than its plain version.
  */
 export function reduceHtml(html) {
   const body = parse(html);
   // The tasks of this board are buttons for those who can tick them. Their names are no part of the text.
   for (const box of body.querySelectorAll('button.tick')) box.closest('li')?.setAttribute('data-checked', `${box.ariaChecked}`);
-  for (const each of body.querySelectorAll('.task .ticker, .tick-fault')) each.remove();
+  for (const each of body.querySelectorAll('.task .ticker, .tick-fault, .formula-fault')) each.remove();
+  const hasNotes = body.querySelector(notes) !== null;
+  for (const each of body.querySelectorAll(notes)) each.remove();
+  const hasFormulas = reduceFormulas(body);
   for (const each of body.querySelectorAll('*'))
     if (each.matches(invisible) || styleOf(each, 'display') === 'none') each.remove();
-  const hasFormulas = reduceFormulas(body);
   reduceForms(body);
   rebuildWordLists(body);
   unwrapLayoutTables(body);
   const texts = textsIn(body).filter(text => text.data.trim());
   const isMonospaced = texts.length > 0 && texts.every(text => lookOf(text).code);
-  const isCode = isMonospaced && !body.querySelector('code, table, li, a[href], img, .spoiler');
+  const isCode = isMonospaced && !hasNotes && !body.querySelector('code, table, li, a[href], img, .spoiler');
   const hasSmallDigits = writeSmallDigits(body);
   keepLineBreaks(body);
   reduceLinks(body);
@@ -37,7 +45,8 @@ export function reduceHtml(html) {
   reduceBlocks(body);
   body.querySelectorAll('table').forEach(reduceTable);
   reduceLines(body);
-  return { body, isCode, isMonospaced, isFormatted: hasSmallDigits || hasFormulas || body.querySelector(formatted) !== null };
+  const isAltered = hasNotes || hasSmallDigits || hasFormulas;
+  return { body, isCode, isMonospaced, isAltered, isFormatted: isAltered || body.querySelector(formatted) !== null };
 }
 
 // --- Reading ---------------------------------------------------------------------------------------------------------------
@@ -123,25 +132,6 @@ function wrap(node, tag) {
 const pathOf = address => (address.startsWith(`${location.origin}/`) ? address.slice(location.origin.length) : address);
 
 /**
- * The formulas of this board become their source again. True if there were any.
- * @param {HTMLElement} body
- */
-function reduceFormulas(body) {
-  const all = body.querySelectorAll('.formula[data-formula], code.math');
-  for (const formula of all) {
-    const source = formula.getAttribute('data-formula') ?? formula.textContent;
-    const block = formula.closest('div.formula, pre');
-    const code = body.ownerDocument.createElement(block ? 'pre' : 'code');
-    if (block) {
-      Object.assign(code, { className: 'language-math', textContent: source.trim().replace(/^\$\$(.*)\$\$$/s, '$1').trim() });
-      block.replaceWith(code);
-    } else if (source[1] === '`') formula.replaceWith('$', Object.assign(code, { textContent: source.slice(2, -2) }), '$');
-    else formula.replaceWith(source);
-  }
-  return all.length > 0;
-}
-
-/**
  * Finds spoilers, tasks, footnotes, mentions and files as this board, Discourse, Discord, GitHub and Google Docs show them.
  * @param {HTMLElement} body
  */
@@ -196,10 +186,20 @@ function reduceForms(body) {
 }
 
 /**
- * Word writes lists as paragraphs with a level, and with the bullet or number as text.
+ * Word writes lists as paragraphs with a level, and with the bullet or number as text. On the web, it writes a flat list for each item.
  * @param {HTMLElement} body
  */
 function rebuildWordLists(body) {
+  for (const list of body.querySelectorAll(':is(ul, ol):has(> li[data-aria-level]):not(:has(li li))')) {
+    for (const [i, item] of [...list.children].entries()) {
+      const paragraph = wrap(item, 'p');
+      paragraph.dataset.style = `mso-list:level${item.getAttribute('data-aria-level') ?? 1}`;
+      if (list instanceof HTMLOListElement) paragraph.dataset.number = `${list.start + i}`;
+      [...item.querySelectorAll(':scope > p:only-of-type'), item].forEach(unwrap);
+    }
+    while (list.parentElement?.matches('div')) unwrap(list.parentElement);
+    unwrap(list);
+  }
   /** @type {Element[]} The lists that the last item is in, the outermost first. */
   let open = [];
   for (const paragraph of body.querySelectorAll('p')) {
@@ -207,7 +207,7 @@ function rebuildWordLists(body) {
     if (!level) continue;
     const sign = [...paragraph.querySelectorAll('span')].find(span => styleOf(span, 'mso-list') === 'ignore');
     const label = sign?.textContent?.trim() ?? '';
-    const number = /^(\d+)[.)]$/.exec(label)?.[1];
+    const number = paragraph.dataset.number ?? /^(\d+)[.)]$/.exec(label)?.[1];
     // Markdown has no labels such as "§ 3" or "a)".
     if (!number && /\d|../u.test(label)) {
       sign?.replaceWith(`${label} `);
@@ -277,17 +277,14 @@ function reduceLinks(body) {
 }
 
 /**
- * Without this, 10³ would become 103. True if there were such digits.
+ * True if there were powers or indexes.
  * @param {HTMLElement} body
  */
 function writeSmallDigits(body) {
   const before = body.textContent;
-  for (const each of body.querySelectorAll('sup, sub, span[data-style]')) {
+  for (const each of [...body.querySelectorAll('sup, sub, span[data-style]')].reverse()) {
     const place = each.matches('span') ? styleOf(each, 'vertical-align')?.slice(0, 3) : each.localName;
-    const digits = { sup: '⁰¹²³⁴⁵⁶⁷⁸⁹⁻', sub: '₀₁₂₃₄₅₆₇₈₉₋' }[String(place)];
-    if (!digits) continue;
-    for (const text of textsIn(each))
-      if (/^[-−–]?\d+$/.test(text.data)) text.data = text.data.replace(/./g, sign => digits[Number(sign)] ?? digits[10]);
+    if (place === 'sup' || place === 'sub') writeSmall(each, place === 'sup');
   }
   return body.textContent !== before;
 }
@@ -308,7 +305,7 @@ function reduceInlines(body, isMonospaced) {
   const looks = textsIn(body)
     .filter(text => !text.parentElement?.closest('pre') && (text.data.trim() || !text.parentElement?.matches(`body, ${blocks}`)))
     .map(text => ({ text, look: lookOf(text), isFont: !text.parentElement?.closest('code, kbd, samp, tt') }));
-  body.querySelectorAll(`:not(a, img, br, span.spoiler, ${blocks})`).forEach(unwrap);
+  body.querySelectorAll(`:not(a, img, br, span.spoiler, span.as-typed, ${blocks})`).forEach(unwrap);
   for (const { text, look, isFont } of looks) {
     for (const tag of /** @type {const} */ (['del', 'strong', 'em'])) if (look[tag]) wrap(text, tag);
     if (look.code && !(isFont && isMonospaced)) wrap(text, 'code').toggleAttribute('data-font', isFont);

@@ -21,6 +21,8 @@ const words = new RegExp([
   /[\u3000-\u9fff\uac00-\ud7af\uff00-\uffef]/u,
   /^(?!\s*\p{L}(?!\p{L}))(?:[^\\^_=+<>-]|_(?=\p{L}{2})|-(?! ))*?\s[("'*_~[|]*\p{L}{2,}(?!\p{L}| *[-=+^(<>/]|_[^\s_])/u,
 ].map(pattern => pattern.source).join('|'), 'u');
+const amounts = /^\d[\d.,]*(?:, \d[\d.,]*)+$/;
+const nextIsPrice = /^[^$\n]{0,80}\d ?\$(?![^\s.,;:!?)])/;
 const beforeVariable = /(?:[^\\][/:;="~–&]|[^\\^_]-|\s')$/;
 
 /** @param {string} tex */
@@ -46,6 +48,8 @@ export function formulaAt(text, at) {
   const tex = displayed ?? single;
   if (!found || !tex) return found?.[0] ?? '';
   if (isProse(tex) || (beginsVariable.test(text.slice(inLine.lastIndex, inLine.lastIndex + 2)) && !onlyTex.test(tex))) return '';
+  // $5-$10, 5$ or 8$
+  if (amounts.test(tex) && (/[-–/]/.test(text.charAt(at - 1)) || nextIsPrice.test(text.slice(inLine.lastIndex)))) return '';
   return (displayed ? !tex.includes('\n') || /[\\^_=]/.test(tex) : fitsSingleDollars(tex)) ? found[0] : '';
 }
 
@@ -113,22 +117,32 @@ export function isInFormula(line, at) {
   return tex !== undefined && at >= line.length - tex.length && !markup.test(tex) && (command.test(tex) || !words.test(tex));
 }
 
+/** Code, the addresses of links and formulas with dollar signs; or else a formula between \( and \), or between \[ and \]. */
+const inBrackets = new RegExp([
+  /(?<fence>`{3,}|~{3,})[\s\S]*?(?:\k<fence>|$)|(?<ticks>`+)[^\n]+?\k<ticks>|\]\((?:\\.|[^\s)])*\)|\$\$[^$]+\$\$/,
+  /\\\((?<inner>(?:\\[^()\n]|[^\\`\n])+)\\\)|\\\[(?<displayed>(?:\\[^[\]]|[^\\`])+)\\\]|\\./,
+].map(pattern => pattern.source).join('|'), 'g');
+
 /**
- * A text with a word in place of each formula, for rules that would take its signs for code, and a function that puts them back.
- * @param {string} text
+ * Chat assistants write formulas as \(x\) and \[x\], which Markdown would damage. They get dollar signs, or else stay as they are.
+ * @param {string} markdown
  */
-export function hideFormulas(text) {
-  /** @type {string[]} */
-  const hidden = [];
-  let [rest, done] = ['', 0];
-  for (const { 0: sign, index } of formulas.areOn ? text.matchAll(/\\.|\$/g) : []) {
-    if (sign !== '$' || index < done) continue;
-    const formula = formulaLinesAt(text, index) ? text.slice(index, inLines.lastIndex) : formulaAt(text, index);
-    if (!formula) continue;
-    rest += `${text.slice(done, index)}\ua66e${hidden.push(formula) - 1}\ua66e`;
-    done = index + formula.length;
+export function withDollarSigns(markdown) {
+  let [result, done] = ['', 0];
+  for (const { 0: written, index, groups: { inner = '', displayed = '' } = {} } of markdown.matchAll(inBrackets)) {
+    // Other programs write a backslash before any bracket: \[1\].
+    if (!inner.trim() && !/[\\^=\n]|[\w)}][_+]/.test(displayed)) continue;
+    const end = index + written.length;
+    const [before, after] = [result + markdown.slice(done, index), markdown.slice(end, end + 2)];
+    const margin = before.slice(before.lastIndexOf('\n') + 1);
+    const tex = (inner || displayed).trim().replace(/\s*\n\s*/g, ' ');
+    // In a table, only code can contain a bar.
+    const forms = [...(displayed ? [`$$${displayed}$$`, `$$${tex}$$`] : []), ...(tex.includes('|') ? [] : [`$${tex}$`]), `$\`${tex}\`$`];
+    // The patterns of sed and grep have such brackets too.
+    const formula = /['"]\S+$/.test(margin.slice(-100)) ? undefined
+      : forms.find(form => (form.includes('\n') ? formulaLinesAt : formulaAt)(margin + form + after, margin.length));
+    result = before + (formula ?? written.replace(/[\\*_[\]<>|~$&:]|(?<=^ *)[-+=#]/gm, '\\$&'));
+    done = end;
   }
-  /** @param {string} changed */
-  const restore = changed => changed.replace(/\ua66e(\d+)\ua66e/g, (word, i) => hidden[i] ?? word);
-  return { rest: rest + text.slice(done), restore };
+  return result + markdown.slice(done);
 }

@@ -12,6 +12,9 @@ export const emoji = Object.assign(Object.create(null), emojiByName);
 /** An invisible character. It stands where Markdown needs a letter, and is no part of a document. */
 export const joiner = '\u2060';
 
+/** The pattern of a character that is stored as a reference if it has the mark `literal`. */
+export const literalSign = '[^\\S\\r\\n]|[\u2060@＠﹫]';
+
 /** The patterns of a mention and of the mark of a footnote. Both are text in a document. */
 export const mention = `(?<!${inWord}|[-._%+/@＠﹫])[@＠﹫](?:"(?!\\s)(?=[^"]*[\\p{L}\\p{Nd}])(?:(?!\\]\\(|  )[^"\\\\*\`<>/;:@~\\p{C}]){1,40}`
   + '(?:~[\\da-f]{4})?(?<!\\s)"|[\\p{L}\\p{Nd}](?:[-._\\p{L}\\p{Nd}\\p{M}]{0,38}[\\p{L}\\p{Nd}\\p{M}])?)';
@@ -20,6 +23,7 @@ export const noteMark = '\\[\\^(?!(?:\\w-\\w){1,13}[_-]*\\])[-_\\p{L}\\p{Nd}]{1,
 const tag = '<(?:[a-z][a-z\\d-]*(?: +[a-z_:][\\w:.-]*(?: *= *(?:[^\\s"\'=<>`]+|\'[^\'\\n]*\'|"[^"\\n]*"))?)* */?'
   + '|!--.*?--|\\?.*?\\?|![a-z][^>\\n]*|!\\[CDATA\\[.*?\\]\\])>';
 const literal = new RegExp(`${mention}|${tag}`, 'iuy');
+const isLiteralSign = new RegExp(literalSign);
 const word = new RegExp(`^${inWord}`, 'u');
 const wordStart = new RegExp(`(?:^|[\\s([*_~>:]|(?!${inWord})\\P{ASCII})"?$`, 'u');
 
@@ -56,6 +60,19 @@ function dollar(state, silent) {
   if (!formulas.areOn || !state.src.startsWith('\\$', state.pos)) return false;
   if (!silent) state.push('dollar', '', 0).content = '$';
   state.pos += 2;
+  return true;
+}
+
+/**
+ * The server keeps the spaces and tabs after a reference to one of them (KeptSpaces).
+ * @type {(state: StateInline, silent: boolean) => boolean}
+ */
+function reference(state, silent) {
+  const written = match(/&#(?:32|9);[ \t]+(?![ \t\n]|$)|&#\d{1,5};/y, state);
+  const content = written.replace(/&#(\d+);/, (_, code) => String.fromCodePoint(Number(code)));
+  if (!isLiteralSign.test(content)) return false;
+  if (!silent) state.push('literal', '', 0).content = content;
+  state.pos += written.length;
   return true;
 }
 
@@ -126,6 +143,7 @@ function pairSpoilers(state) {
 export function inlineSyntax(parser) {
   parser.inline.ruler.at('text', text);
   parser.inline.ruler.before('escape', 'dollar', dollar);
+  parser.inline.ruler.before('entity', 'reference', reference);
   parser.inline.ruler.before('link', 'spoiler', spoilerSign);
   parser.inline.ruler2.before('fragments_join', 'spoiler', pairSpoilers);
 }

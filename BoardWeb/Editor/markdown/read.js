@@ -53,6 +53,7 @@ function inlinesOf(tokens, isTyped) {
     if (products.includes(token)) return textOf(token.markup);
     if (token.type === 'text') return textOf(token.content.replaceAll(joiner, '').replace(/[\r\n]/g, ' '));
     if (token.type === 'code_inline') return [schema.text(token.content, [marks.code.create()])];
+    if (token.type === 'literal') return [schema.text(token.content, [marks.literal.create()])];
     if (token.type === 'image') return [nodes.image.create({ src: targetOf(token), alt: wordsOf(token) })];
     if (token.type === 'dollar') return [nodes.dollar.create()];
     if (token.tag === 'br') return [nodes.hard_break.create()];

@@ -1,6 +1,6 @@
 // What a document can contain. It allows only what Markdown can store.
 
-import { Schema } from 'prosemirror-model';
+import { Fragment, Schema } from 'prosemirror-model';
 import { addressOf, mediumOf } from './addresses.js';
 
 /** @import { DOMOutputSpec, Node, NodeSpec } from 'prosemirror-model' */
@@ -164,5 +164,11 @@ export const schema = new Schema({
     strong: { parseDOM: [{ tag: 'strong, b' }], toDOM: () => ['strong'] },
     em: { parseDOM: [{ tag: 'em, i' }], toDOM: () => ['em'] },
     code: { code: true, parseDOM: [{ tag: 'code' }], toDOM: () => ['code'] },
+    // Pasted characters that Markdown would drop, such as an indentation. They are stored as references: &#32;
+    literal: {
+      inclusive: false,
+      parseDOM: [{ tag: 'span.as-typed:not(:empty)', getContent: (dom, all) => Fragment.from(all.text(dom.textContent || ' ')) }],
+      toDOM: () => ['span', { class: 'as-typed' }],
+    },
   },
 });

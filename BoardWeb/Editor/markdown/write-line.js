@@ -3,7 +3,7 @@
 import { Fragment } from 'prosemirror-model';
 import { addressOf, bareAddressAt, bareAddressesIn, hasScheme } from './addresses.js';
 import { formulaAt, formulasIn } from './formulas.js';
-import { emoji, joiner, mention, noteMark } from './inline-syntax.js';
+import { emoji, joiner, literalSign, mention, noteMark } from './inline-syntax.js';
 import { readLine } from './read.js';
 import { schema } from './schema.js';
 
@@ -15,6 +15,7 @@ import { schema } from './schema.js';
  * @property {'open' | 'close'} [side] For the signs of an emphasis.
  * @property {string} [instead] For a bare address: what to write if it would end elsewhere.
  * @property {boolean} [isPlain] Its dollar signs begin no formula.
+ * @property {boolean} [isSpace] Spaces and tabs that readers get as they are.
  * @property {string} [asText] For a formula: what to write if it would be none between its neighbours.
  */
 
@@ -25,6 +26,19 @@ const signs = new RegExp([
   // What is no address in the text could be one in Markdown, where other characters are around it.
   '(?<=[hH][tT][tT][pP][sS]?|[mM]ailto):(?=\\S)|(?<=[wW]{3})\\.(?=\\S)',
 ].join('|'), 'gu');
+
+/** A mention would take the beginning of an address after this. */
+const endsInName = /[@＠﹫][-._~\p{L}\p{N}\p{M}]{0,45}$/u;
+const literalSigns = new RegExp(`([ \\t]+|${literalSign})`);
+
+/** @param {string} sign */
+const referenceTo = sign => `&#${sign.codePointAt(0)};`;
+
+/**
+ * Such a mark stays on its text, and has no other marks within it.
+ * @param {Mark} mark
+ */
+const isInnermost = mark => mark.type === marks.code || mark.type === marks.literal;
 
 /** @type {(text: string, isInLink?: boolean) => string} */
 function escaped(text, isInLink) {
@@ -48,7 +62,7 @@ export function target(address, title) {
  */
 function edgesOf(content, first, last = first) {
   /** @param {Node} node */
-  const isSolid = node => node.type === nodes.image || marks.code.isInSet(node.marks);
+  const isSolid = node => node.type === nodes.image || node.marks.some(isInnermost);
   const text = content.map(node => (isSolid(node) ? 'x'.repeat(node.nodeSize) : node.textContent)).join('');
   let [from, to] = [0, text.length];
   while (from < to && (text[from] === '\n' || first.test(text[from]))) from++;
@@ -63,12 +77,12 @@ function edgesOf(content, first, last = first) {
  * @param {number} first
  */
 function widestMark(content, first) {
-  const runs = content[first].marks.filter(mark => mark.type !== marks.code).map(mark => {
+  const runs = content[first].marks.filter(mark => !isInnermost(mark)).map(mark => {
     /** @param {Node} node */
     const continues = node => mark.isInSet(node.marks) && !(mark.type === marks.link && marks.spoiler.isInSet(node.marks));
     let end = first;
     while (end < content.length && continues(content[end])) end++;
-    const whole = isEmphasis(mark) ? content[end]?.marks.filter(other => !isEmphasis(other) && other.type !== marks.code) : [];
+    const whole = isEmphasis(mark) ? content[end]?.marks.filter(other => !isEmphasis(other) && !isInnermost(other)) : [];
     while (end > first && whole?.some(other => other.isInSet(content[end - 1].marks))) end--;
     return { mark, end };
   });
@@ -152,6 +166,9 @@ function piecesOf(part, em, isInLink) {
   if (!('parts' in part)) {
     if (part.type === nodes.hard_break) return [{ text: '\n' }];
     if (part.type === nodes.dollar) return [{ text: '\\$' }];
+    if (marks.literal.isInSet(part.marks))
+      return part.textContent.split(literalSigns).filter(Boolean)
+        .map(run => ({ text: run.replace(/^./s, referenceTo), isSpace: /^[ \t]/.test(run) }));
     if (part.isText) return part.marks.length ? [{ text: codeSpan(part.textContent) }] : piecesOfText(part.textContent, isInLink);
     return [{ text: `![${escaped(part.attrs.alt.replace(/[\r\n]/g, ' '), true)}]${target(part.attrs.src)}` }];
   }
@@ -199,11 +216,13 @@ const inCell = piece =>
 function assemble(pieces, joins) {
   let rest = '';
   for (let i = pieces.length - 1; i >= 0; i--) {
-    let { text, side, instead, isPlain, asText } = pieces[i];
+    let { text, side, instead, isPlain, isSpace, asText } = pieces[i];
     const before = (pieces[i - 1]?.text ?? ' ').slice(-1);
+    // Markdown allows no space at the end of a line or an emphasis.
+    if (isSpace && (/^(?:\s|$)/.test(rest.slice(0, 1)) || pieces[i + 1].side)) text = text.replace(/[ \t]$/, referenceTo);
     if (joins && side === 'open') text += joiner;
     if (joins && side && [side, pieces[i - 1]?.side].includes('close')) text = joiner + text;
-    if (instead && bareAddressAt(before + text + rest, 1) !== text) text = instead;
+    if (instead && (bareAddressAt(before + text + rest, 1) !== text || endsInName.test(pieces[i - 1]?.text ?? ''))) text = instead;
     if (asText && formulaAt(before + text + rest, 1) !== text) text = withoutFormulas(before, asText, rest);
     if (isPlain) text = withoutFormulas(before, text, rest);
     // Together they would be a picture, the definition of a link, or a link to one.
@@ -233,11 +252,15 @@ const lookOf = content => content.map(node =>
  * @param {Node} node
  */
 function storable(node) {
-  const kept = node.marks.filter(mark => (mark.type === marks.link ? addressOf(mark.attrs.href) : node.isText || mark.type !== marks.code));
+  const kept = marks.literal.removeFromSet(node.marks)
+    .filter(mark => (mark.type === marks.link ? addressOf(mark.attrs.href) : node.isText || mark.type !== marks.code));
   if ([nodes.hard_break, nodes.dollar].includes(node.type) || (node.type === nodes.image && addressOf(node.attrs.src)))
     return [node.mark(kept)];
-  const text = (node.text ?? node.attrs.alt).replaceAll(joiner, '').replace(/(?!\t)[\p{Cc}\u2028\u2029]/gu, ' ');
-  return text ? [schema.text(text, kept)] : [];
+  const text = (node.text ?? node.attrs.alt).replace(/(?!\t)[\p{Cc}\u2028\u2029]/gu, ' ');
+  const isLiteral = marks.literal.isInSet(node.marks) && !marks.code.isInSet(kept);
+  /** @type {string[]} Every second one is literal. The author may have typed others between them. */
+  const runs = isLiteral ? text.split(literalSigns) : [text.replaceAll(joiner, '')];
+  return runs.flatMap((run, i) => (run ? schema.text(run, i % 2 ? marks.literal.create().addToSet(kept) : kept) : []));
 }
 
 /**

@@ -22,6 +22,7 @@ public sealed record EditorField(string Id, int Rows, string? Body, Composer? Po
     /// <summary>The texts of menus and dialogs, which scripts build. Their keys begin with <c>Tool.</c></summary>
     public static readonly IReadOnlyList<string> Words = (
         "Paragraph Heading Subheading Quote CodeBlock Numbers Tasks Table Strike Code Spoiler Details Rule Link Address Apply Unlink "
-        + "Description Language Summary AddRow AddColumn DeleteRow DeleteColumn DeleteTable Done Missing BadAddress NoFiles AfterUpload"
+        + "Description Language Summary AddRow AddColumn DeleteRow DeleteColumn DeleteTable Done Missing BadAddress NoFiles AfterUpload "
+        + "PasteAs AsText AsCode AsMarkdown"
     ).Split(' ');
 }

@@ -163,7 +163,8 @@ function takeInput(host) {
       const at = text.selectionStart;
       host.isTyped = false;
       if (plain) insert(text, plain); // it stays if the editor does not load
-      track(use({ pasted: { html, plain, rtf, details: pasted.getData('vscode-editor-data') }, at }));
+      const [details, isMarkdown] = [pasted.getData('vscode-editor-data'), pasted.types.includes('text/markdown')];
+      track(use({ pasted: { html, plain, rtf, details, isMarkdown }, at }));
     } else return;
     event.preventDefault();
   };
