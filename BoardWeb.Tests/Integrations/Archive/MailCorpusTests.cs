@@ -181,7 +181,10 @@ public sealed class MailCorpusTests : IDisposable
             + "Department of Things, Room 123\nphone 12345, and so on, with more words up to the end of the line"
     )]
     [InlineData("From: Ann Smith, with a long name and a long address at the university\nSent: Monday\nTo: Bob\nSubject: Tea", null)]
-    [InlineData("for (int i = 0; i < a_number_with_a_long_name; i++) {\n    call_something_with(i, and_another_thing);\n}", null)]
+    [InlineData(
+        "for (int i = 0; i < a_number_with_a_long_name; i++) {\n    call_something_with(i, and_another_thing);\n}",
+        "```\nfor (int i = 0; i < a_number_with_a_long_name; i++) {\n    call_something_with(i, and_another_thing);\n}\n```"
+    )]
     [InlineData(
         "你好，这是一个很长的段落，发件人的邮件程序在大约七十二列的地方把它换行了，\n所以在手机上每一段看起来都像一把梳子。",
         "你好，这是一个很长的段落，发件人的邮件程序在大约七十二列的地方把它换行了，所以在手机上每一段看起来都像一把梳子。"
