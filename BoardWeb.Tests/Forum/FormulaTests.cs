@@ -132,7 +132,7 @@ public sealed class FormulaTests
         var post = await SetAsync("$\\unknown x$ and $y$\n\n```math\n\\left( <b>\n```");
         Assert.Equal(
             [@"(Error in the formula: Unsupported function name: \unknown)", @"(Error in the formula: Expected '\right', got 'EOF')"],
-            post.QuerySelectorAll(":is(code, pre) + .formula-fault").Select(note => note.TextContent.Trim())
+            post.QuerySelectorAll("code + .formula-fault, pre + .formula-fault").Select(note => note.TextContent.Trim())
         );
     }
 

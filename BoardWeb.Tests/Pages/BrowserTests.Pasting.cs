@@ -86,7 +86,7 @@ public sealed partial class BrowserTests
         foreach (var (html, plain, elements) in pasted)
         {
             var post = new HtmlParser().ParseDocument(HtmlOfForm(await StoredAsync(html, plain), formulas: true)).Body!;
-            var names = post.QuerySelectorAll(":not(br, span)").Select(each => $"{each.LocalName}.{each.ClassName}".TrimEnd('.'));
+            var names = post.QuerySelectorAll(":not(br):not(span)").Select(each => $"{each.LocalName}.{each.ClassName}".TrimEnd('.'));
             Assert.Equal((plain, elements), (plain, string.Join(' ', names)));
         }
         Assert.Equal(["ax^2 + c", "x^*", @"x = \sqrt{-c}"], FormulaTests.FormulasIn(await StoredAsync("", Answer)));

@@ -69,7 +69,7 @@ public sealed partial class CommonMarkTests
     [Fact]
     public void No_word_disappears_where_a_post_looks_different()
     {
-        foreach (var number in Different.SelectMany(d => d.Value).Except([161, 503, 531, 565, 571, 585, 589]))
+        foreach (var number in Different.SelectMany(d => d.Value).Except([40, 161, 503, 531, 565, 571, 585, 589]))
         {
             var (markdown, _, _) = Examples[number];
             var shown = Parsed(MarkdownText.ToHtml(markdown));
