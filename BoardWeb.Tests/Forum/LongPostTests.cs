@@ -94,6 +94,17 @@ public sealed class LongPostTests(MariaDbStage ring)
         Assert.Equal($"<p>{new string(sign, Signs)}</p>", MarkdownText.ToHtml(string.Concat(Enumerable.Repeat($@"\{sign}", Signs))).Trim());
     }
 
+    [Theory]
+    [InlineData("*a*\n\n```\n…\n```", false)]
+    [InlineData("```sh\r\na\r\n```\r\n\r\n````\r\n```\r\n…\r\n````\r\nb", false)]
+    [InlineData("```\na\n```\n…\n```\nb\n```", true)]
+    [InlineData(" ```\n```\n…\n```", true)]
+    [InlineData("~~~\n```\n~~~\n…\n```", true)]
+    [InlineData("```\n ```\n…\n```", true)]
+    [InlineData("```a`\n…\n```", true)]
+    public void Many_signs_are_too_many_only_outside_of_fenced_code(string text, bool isTooComplex) =>
+        Assert.Equal(isTooComplex, MarkdownText.IsTooComplex(text.Replace("…", new string(':', 5000), StringComparison.Ordinal)));
+
     [Fact]
     public void A_text_that_would_make_far_more_HTML_is_shown_as_it_was_written()
     {

@@ -41,6 +41,8 @@ public sealed partial class BrowserTests
             "ip a add fe80::a:b:1/64",
             "> /var/log/syslog",
             @"Both \(x^*\) and \(y^*\) are in \(\{1, 2\}\).",
+            "args:\n  - |\n    ls *a* | wc\n  - |-\n    echo __b__",
+            string.Join('\n', Enumerable.Repeat("Ann: *so* a_b: c_d: yes!", 700)),
             PastedLetter,
             PastedProgram,
             .. Enumerable.Range(0, count).Select(RandomPlainText),
@@ -116,6 +118,12 @@ public sealed partial class BrowserTests
             ("a‸b", "One\n\nTwo", "aOne\n\nTwob"),
             ("See https://tea.example/?‸", "list=5", "See https://tea.example/?list=5"),
             ("So $‸$", @"x  = \frac{a}{b}", @"So $x  = \frac{a}{b}$"),
+            ("So $x + ‸", @"\alpha = y", @"So $x + \alpha = y"),
+            ("Set $PATH=‸", "a   b", "Set $PATH=a &#32; b"),
+            ("echo $a ‸", "b  c $d$", @"echo $a b &#32;c \$d\$"),
+            ("‸", "```\na\n```\n\n[\\[a^2\\] b](/c) \\[C++\\]", "```\na\n```\n\n[\\[a^2\\] b](/c) \\[C++]"),
+            ("‸", "```\na\n```\n\n    ls \\( b \\)", "```\na\n```\n\n```\nls \\( b \\)\n```"),
+            ("‸", "```\na\n```\n\n- b\n\n    \\(c\\)", "```\na\n```\n\n- b\n\n  $c$"),
             ("- ‸\n- c", "1. One\n   # Two", "- 1\\. One\n  &#32;  # Two\n- c"),
             ("> ‸", "> One\n\n\nTwo", "> \\> One\n> \\\n> \\\n> Two"),
             ("# ‸", "*One*", @"# \*One\*"),
@@ -139,6 +147,9 @@ public sealed partial class BrowserTests
             ("", "- [spoiler]\n  x = 1;\n  y = 2;\n  [/spoiler]", "", null),
             ("", "# Setup\n\nIt needs **.NET**  and :tea:.\n\n    make all=1", "", null),
             ("", @"a \*b\* c \[1\]", "", null),
+            ("", "Run `make -j4` first", "", null),
+            ("", "Use `a=b`\nor `ls -l`", "", null),
+            ("", "Try *this*:\n\n    sed s/\\(a*\\)/b/\n\n[Why](https://tea.example/)", "", null),
             ("So $", @"x = \frac{a}{b}", "$", null),
             ("$$\n", @"x = \frac{a}{b}", "\n$$", null),
             ("> ```\n> ", "a = 1", "", null),
@@ -156,6 +167,24 @@ public sealed partial class BrowserTests
             string[] all = ["", pasted, before, after];
             Assert.Equal(result ?? pasted, await page.EvaluateAsync<string>("all => documents.markdownOf(...all)", all));
         }
+    }
+
+    [Fact]
+    public async Task Before_the_editor_has_loaded_only_code_and_formulas_get_a_text_without_escapes()
+    {
+        var page = await WithDocumentsAsync();
+        await using var browser = page.Context;
+        await page.EvaluateAsync("markdown.formulas.areOn = true");
+        const string Early = "around => markdown.markdownsOf({ html: '', plain: 'a*b*c' }, ...around, false)[0].markdown";
+        (string Before, string After, string Result)[] pastes =
+        [
+            ("echo $PATH ", " cost 5$", @"a\*b\*c"),
+            ("- a\n\n    b ", "", @"a\*b\*c"),
+            ("a\n\n    b ", "", "a*b*c"),
+            ("So $", "$", "a*b*c"),
+        ];
+        foreach (var (before, after, result) in pastes)
+            Assert.Equal(result, await page.EvaluateAsync<string>(Early, new[] { before, after }));
     }
 
     [Fact]

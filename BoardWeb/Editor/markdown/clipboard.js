@@ -3,7 +3,7 @@
 import { DOMParser, Fragment, Slice } from 'prosemirror-model';
 import { addressOf } from './addresses.js';
 import { reduceHtml } from './foreign-html.js';
-import { isInFormula } from './formulas.js';
+import { completesFormula, isInFormula } from './formulas.js';
 import { isMarkdown, isOneLine, readingsOf } from './plain-text.js';
 import { schema } from './schema.js';
 import { divide } from './source.js';
@@ -134,7 +134,10 @@ export function pastesOf({ selection: { $from, $to }, storedMarks }, html, plain
   const origin = isVerbatim ? {} : read(html, linesOf(plain), line !== '');
   const { doc } = origin;
   if (doc) return [{ change: tr => insert(tr, doc, text) }];
-  const continuesFormula = !text.includes('\n') && !/\$\d[^$]*$/.test(line) && isInFormula(line, line.length);
+  const rest = $to.parent.textBetween($to.parentOffset, $to.parent.content.size, '', '\n');
+  // A variable of a shell looks like a formula without its end, and a path of Windows like a command of TeX.
+  const continuesFormula = !text.includes('\n')
+    && (completesFormula(line, text, rest) || (/(?<![\w:])\\[A-Za-z]/.test(text) && isInFormula(line, line.length)));
   if (isVerbatim || continuesFormula || !text.trim()) {
     /** @param {Transaction} tr */
     const change = tr => {

@@ -1,9 +1,11 @@
 // What is pasted into a field with Markdown: the plain view, or the form before the editor has loaded.
 
 import { Transform } from 'prosemirror-transform';
+import { withDollarSigns } from './bracket-formulas.js';
 import { linesOf, read, removeMissingPictures, worthOffering } from './clipboard.js';
-import { formulasIn, withDollarSigns } from './formulas.js';
+import { completesFormula, formulasIn } from './formulas.js';
 import { isOneLine, readingsOf } from './plain-text.js';
+import { codeLinesIn } from './read.js';
 import { schema } from './schema.js';
 import { divide } from './source.js';
 import { writeBlocks } from './write.js';
@@ -15,15 +17,14 @@ import { writeBlocks } from './write.js';
 const { nodes } = schema;
 
 /**
- * Whether a place in Markdown is within code or a formula.
- * @param {string} before
- * @param {string} after
+ * Whether a text is pasted within the code or a formula of Markdown.
+ * @type {(before: string, text: string, after: string) => boolean}
  */
-function isInCode(before, after) {
-  const line = before.slice(before.lastIndexOf('\n') + 1);
-  const counts = [before.match(/^[ >]*(?:(?:[-*+]|\d+[.)]) +)?(?:```|~~~)/gm), before.match(/\$\$/g), line.match(/(?<!\\)`+/g)];
-  return counts.some(signs => (signs ?? []).length % 2 === 1) || /^(?: {4}|\t)\s*(?![-*+\d\s])/.test(line)
-    || (/\$\S|\$$/.test(line) && /^.*?(?<! )\$(?!\w)/.test(after));
+function isInCode(before, text, after) {
+  const lines = before.split('\n');
+  const line = lines.at(-1) ?? '';
+  return [before.match(/\$\$/g), line.match(/(?<!\\)`+/g)].some(signs => (signs ?? []).length % 2 === 1)
+    || codeLinesIn(`${before}x`)(lines.length - 1) || completesFormula(line, text, after);
 }
 
 /**
@@ -72,7 +73,7 @@ const withFences = text => divide(text).map(({ text: part, isCode }) => (isCode 
  * @returns {{ name?: Name, markdown: string, pictures?: Picture[] }[]} With the pictures that were left out.
  */
 export function markdownsOf({ html, plain, wanted }, before, after, isSource) {
-  if (isInCode(before, after)) return [{ markdown: plain }];
+  if (isInCode(before, plain, after)) return [{ markdown: plain }];
   const text = linesOf(plain);
   const origin = read(html, text, /[^\n]$/.test(before));
   if (origin.doc) {

@@ -49,7 +49,7 @@ export function formulaAt(text, at) {
   if (!found || !tex) return found?.[0] ?? '';
   if (isProse(tex) || (beginsVariable.test(text.slice(inLine.lastIndex, inLine.lastIndex + 2)) && !onlyTex.test(tex))) return '';
   // $5-$10, 5$ or 8$
-  if (amounts.test(tex) && (/[-–/]/.test(text.charAt(at - 1)) || nextIsPrice.test(text.slice(inLine.lastIndex)))) return '';
+  if (amounts.test(tex) && (/\d[-–/]/.test(text.substring(at - 2, at)) || nextIsPrice.test(text.slice(inLine.lastIndex)))) return '';
   return (displayed ? !tex.includes('\n') || /[\\^_=]/.test(tex) : fitsSingleDollars(tex)) ? found[0] : '';
 }
 
@@ -117,32 +117,9 @@ export function isInFormula(line, at) {
   return tex !== undefined && at >= line.length - tex.length && !markup.test(tex) && (command.test(tex) || !words.test(tex));
 }
 
-/** Code, the addresses of links and formulas with dollar signs; or else a formula between \( and \), or between \[ and \]. */
-const inBrackets = new RegExp([
-  /(?<fence>`{3,}|~{3,})[\s\S]*?(?:\k<fence>|$)|(?<ticks>`+)[^\n]+?\k<ticks>|\]\((?:\\.|[^\s)])*\)|\$\$[^$]+\$\$/,
-  /\\\((?<inner>(?:\\[^()\n]|[^\\`\n])+)\\\)|\\\[(?<displayed>(?:\\[^[\]]|[^\\`])+)\\\]|\\./,
-].map(pattern => pattern.source).join('|'), 'g');
-
 /**
- * Chat assistants write formulas as \(x\) and \[x\], which Markdown would damage. They get dollar signs, or else stay as they are.
- * @param {string} markdown
+ * Whether a text becomes a part of a formula that begins before it.
+ * @type {(before: string, text: string, after: string) => boolean}
  */
-export function withDollarSigns(markdown) {
-  let [result, done] = ['', 0];
-  for (const { 0: written, index, groups: { inner = '', displayed = '' } = {} } of markdown.matchAll(inBrackets)) {
-    // Other programs write a backslash before any bracket: \[1\].
-    if (!inner.trim() && !/[\\^=\n]|[\w)}][_+]/.test(displayed)) continue;
-    const end = index + written.length;
-    const [before, after] = [result + markdown.slice(done, index), markdown.slice(end, end + 2)];
-    const margin = before.slice(before.lastIndexOf('\n') + 1);
-    const tex = (inner || displayed).trim().replace(/\s*\n\s*/g, ' ');
-    // In a table, only code can contain a bar.
-    const forms = [...(displayed ? [`$$${displayed}$$`, `$$${tex}$$`] : []), ...(tex.includes('|') ? [] : [`$${tex}$`]), `$\`${tex}\`$`];
-    // The patterns of sed and grep have such brackets too.
-    const formula = /['"]\S+$/.test(margin.slice(-100)) ? undefined
-      : forms.find(form => (form.includes('\n') ? formulaLinesAt : formulaAt)(margin + form + after, margin.length));
-    result = before + (formula ?? written.replace(/[\\*_[\]<>|~$&:]|(?<=^ *)[-+=#]/gm, '\\$&'));
-    done = end;
-  }
-  return result + markdown.slice(done);
-}
+export const completesFormula = (before, text, after) =>
+  formulasIn(before + text + after).some(([from, to]) => from < before.length && before.length + text.length <= to);

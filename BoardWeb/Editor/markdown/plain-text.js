@@ -1,8 +1,9 @@
 // The readings of a pasted plain text. As text and as code, readers get all its characters. Only as Markdown do its signs format it.
 
 import { bareAddressesIn } from './addresses.js';
+import { withDollarSigns } from './bracket-formulas.js';
 import { parse } from './document.js';
-import { formulasIn, withDollarSigns } from './formulas.js';
+import { formulasIn } from './formulas.js';
 import { colors, readLine } from './read.js';
 import { schema } from './schema.js';
 import { divide, paragraphBreak } from './source.js';
@@ -20,12 +21,18 @@ const { nodes, marks } = schema;
 
 const markdown = new RegExp([
   /^ *(?:`{3,}[\w+#.-]*|~~~(?:~*\w+)?|\[\/?spoiler\]|\[\/details\])[ \t]*$/, // a fence, or the tag of a hidden part
-  /\|.*\n(?=.*\|) *\|? *:?-+:? *(?:\| *:?-+:? *)*(?:\| *)?$/, // the rule below the head of a table
+  /\|.*\n(?! *- )(?=.*\|) *\|? *:?-+:? *(?:\| *:?-+:? *)*(?:\| *)?$/, // the rule below the head of a table, but no item of YAML
   /\[[^[\]\n]+\]\(https?:\/\/[^\s)]+(?: "[^"\n]*")?\)/, // a link
 ].map(pattern => pattern.source).join('|'), 'im');
 
 /** What Markdown, browsers or the editor would drop: white space at the ends of a line or in a run, joiners, and the quotes of a name. */
 const fragile = /^[ \t]+|(?<![ \t])[ \t]+$|(?<= )[ \t]+|\t[ \t]*|^[^\S\n]|[^\S\n]$|\u2060|[@＠﹫](?="[^"\n]+")/gm;
+
+/**
+ * The signs that can stay unescaped in a text. The server shows the source of a post that has more than 4,000 of them outside of code
+ * blocks. The limit here leaves room for the rest of the post.
+ */
+const [looseSigns, maxLooseSigns] = [/[*_<>!~:]/g, 3000];
 
 /** @param {readonly Node[]} content */
 const docOf = content => schema.node('doc', null, content);
@@ -83,10 +90,9 @@ const paragraphsOf = (text, before = '', isOpen = false) =>
 /** @type {(code: string, language?: string) => Node} */
 const blockOf = (code, language = '') => nodes.code_block.create({ language }, schema.text(withoutEmptyEnds(code) || ' '));
 
-/** @type {(text: string, place: Place) => Node} */
-function asMarkdown(text, { isInLine }) {
-  const source = withDollarSigns(text);
-  const line = isInLine && isOneLine(text) && readLine(source.trim());
+/** @type {(source: string, place: Place) => Node} */
+function asMarkdown(source, { isInLine }) {
+  const line = isInLine && isOneLine(source) && readLine(source.trim());
   return line ? docOf([nodes.paragraph.create(null, line)]) : parse(source, '');
 }
 
@@ -117,11 +123,12 @@ export function readingsOf(pasted, place, { wanted, language }) {
   /** @type {Reading} */
   const code = { name: 'Code', doc: docOf([isSpan ? span : blockOf(text, language)]) };
   /** @type {Reading} */
-  const formatted = { name: 'Markdown', doc: asMarkdown(text, place) };
+  const formatted = { name: 'Markdown', doc: asMarkdown(wanted === 'Markdown' ? text : withDollarSigns(text), place) };
   const markdownIfOther = areAlike(formatted.doc, written.doc) ? [] : [formatted];
   const parts = divide(withoutEmptyEnds(text));
   const isCode = parts.every(part => part.isCode);
   if (wanted === 'Markdown' || (!wanted && isMarkdown(text))) return [formatted, ...(isCode ? [code, written] : [written, code])];
+  if ((text.match(looseSigns)?.length ?? 0) > maxLooseSigns) return [{ name: 'Code', doc: docOf([blockOf(text, language)]) }];
 
   // Code within a line shows a run of spaces as one. Without a space before it, a text continues something, such as an address.
   const fitsLine = !/\s\s|\t/.test(text.replace(/\n+$/, '')) && !/[^\s("„“:]/.test(before);

@@ -165,6 +165,16 @@ function ifShown(make) {
 export const readLine = markdown => ifShown(() => inlinesOf(parser.parseInline(markdown, {})[0].children ?? [], true));
 
 /**
+ * Says whether a line of a text is in a block of code. The first line has the number 0.
+ * @param {string} markdown
+ * @returns {(line: number) => boolean}
+ */
+export function codeLinesIn(markdown) {
+  const blocks = parser.parse(markdown, {}).filter(token => token.tag === 'code');
+  return line => blocks.some(({ map }) => map && map[0] <= line && line < map[1]);
+}
+
+/**
  * The outermost blocks of a text, with their places in it. Only white space is between them.
  * @param {string} markdown
  * @param {(block: string) => boolean} isTyped Whether the block keeps its numbers. Only then can it become several nodes.

@@ -21,7 +21,7 @@ const signsOfCode = [
  * @type {(line: string, at: number, lines: string[]) => number}
  */
 function voteOf(line, at, lines) {
-  const words = line.trim().replace(/(?:https?:\/\/|www\.)\S+/g, 'address').replace(/ (?:--|#|\/\/) .*/, '');
+  const words = line.trim().replace(/(?:https?:\/\/|www\.)\S+|`[^`]+`/g, 'word').replace(/ (?:--|#|\/\/) .*/, '');
   if (comment.test(words)) return 0;
   if (sentence.test(words)) return /\);$|\{$/.test(words) ? 1 : -1;
   if (item.test(words) && !words.startsWith('>>> ')) return 0;

@@ -15,7 +15,7 @@ internal sealed partial class FormulaParser : InlineParser
     public override bool Match(InlineProcessor processor, ref StringSlice slice)
     {
         var text = slice.AsSpan();
-        var source = text[..Formulas.LengthInLine(slice.PeekCharExtra(-1), text)];
+        var source = text[..Formulas.LengthInLine(slice.Text.AsSpan(0, slice.Start), text)];
         if (source.IsEmpty)
             return false;
         if (source[1] != '`' && Bar().IsMatch(source) && processor.Parsers.Find<SpoilerParser>()!.IsInTable(processor, text))

@@ -15,10 +15,10 @@ internal static partial class Formulas
     public static bool MayBeIn(string body) => body.Contains('$') || body.Contains(Class, StringComparison.Ordinal);
 
     /// <summary>The length of the formula within a line with which a text begins; 0 if there is none.</summary>
-    /// <param name="before">The character before the text.</param>
-    public static int LengthInLine(char before, ReadOnlySpan<char> text)
+    /// <param name="before">What precedes the text.</param>
+    public static int LengthInLine(ReadOnlySpan<char> before, ReadOnlySpan<char> text)
     {
-        if (char.IsAsciiLetterOrDigit(before) || before is '$' or '`')
+        if (before is [.., var last] && (char.IsAsciiLetterOrDigit(last) || last is '$' or '`'))
             return 0;
         foreach (var found in InLine().EnumerateMatches(text))
         {
@@ -30,7 +30,8 @@ internal static partial class Formulas
             if (IsProse(tex) || (BeginsVariable().IsMatch(text[found.Length..]) && !OnlyTex().IsMatch(tex)))
                 return 0;
             // $5-$10, 5$ or 8$
-            if (Amounts().IsMatch(tex) && (before is '-' or '–' or '/' || NextIsPrice().IsMatch(text[found.Length..])))
+            var endsRange = before is [.., >= '0' and <= '9', '-' or '–' or '/'];
+            if (Amounts().IsMatch(tex) && (endsRange || NextIsPrice().IsMatch(text[found.Length..])))
                 return 0;
             var isFormula = isDisplayed ? !tex.Contains('\n') || HasSigns(tex) : FitsSingleDollars(tex);
             return isFormula ? found.Length : 0;

@@ -227,6 +227,9 @@ public sealed partial class MarkdownText
 
     /// <summary>Parsing this text could take seconds. It is shown as it was written.</summary>
     internal static bool IsTooComplex(string body) =>
+        ExceedsLimits(body) && ExceedsLimits(UnindentedCode().Replace(WithoutColors(body), "$1"));
+
+    private static bool ExceedsLimits(string body) =>
         (body.Length > MaxDelimiters && CountDelimiters(body) > MaxDelimiters)
         || MostCells(body) > MaxCellsPerCharacter * body.Length
         || DeepLine().IsMatch(body);
@@ -450,6 +453,21 @@ public sealed partial class MarkdownText
     /// <summary>A line with so many nested quotes and lists that it was made to slow down the parser.</summary>
     [GeneratedRegex(@"(?m)^(?:[ \t]*(?:>|(?:[-*+]|[0-9]{1,9}[.)])(?=[ \t]))){40}", RegexOptions.CultureInvariant)]
     private static partial Regex DeepLine();
+
+    /// <summary>
+    /// The text up to a fenced block (group 1), and that block, whose signs cost the parser no time. The search ends at the first fence
+    /// that is indented or unusual, because only the parser knows which lines are code after it.
+    /// </summary>
+    [GeneratedRegex(
+        """
+            \G (?> ((?: (?!```|~~~) . )*) )
+            (?<![^\r\n]) (`{3,9}) [^`\r\n]* [\r\n]
+            (?> (?: (?!\2) . )* )
+            (?<=[\r\n]) \2 (?![^\r\n])
+            """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline
+    )]
+    private static partial Regex UnindentedCode();
 
     /// <summary>A control sequence of terminals, such as a color (ECMA-48, 5.4).</summary>
     [GeneratedRegex(@"\e\[[0-9;:?]*[A-Za-z]", RegexOptions.CultureInvariant)]
