@@ -102,8 +102,11 @@ public sealed class LongPostTests(MariaDbStage ring)
     [InlineData("~~~\n```\n~~~\n…\n```", true)]
     [InlineData("```\n ```\n…\n```", true)]
     [InlineData("```a`\n…\n```", true)]
-    public void Many_signs_are_too_many_only_outside_of_fenced_code(string text, bool isTooComplex) =>
-        Assert.Equal(isTooComplex, MarkdownText.IsTooComplex(text.Replace("…", new string(':', 5000), StringComparison.Ordinal)));
+    public void Many_signs_are_too_many_only_outside_of_fenced_code(string text, bool showsSource)
+    {
+        var html = MarkdownText.ToHtml(text.Replace("…", new string('!', 5000), StringComparison.Ordinal));
+        Assert.Equal(showsSource, html.Contains("as-typed", StringComparison.Ordinal));
+    }
 
     [Fact]
     public void A_text_that_would_make_far_more_HTML_is_shown_as_it_was_written()
