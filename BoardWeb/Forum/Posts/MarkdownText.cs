@@ -456,11 +456,11 @@ public sealed partial class MarkdownText
 
     /// <summary>
     /// The text up to a fenced block (group 1), and that block, whose signs cost the parser no time. The search ends at the first fence
-    /// that is indented or unusual, because only the parser knows which lines are code after it.
+    /// that is indented or unusual, or at <c>$$</c>, because only the parser knows which lines are code after it.
     /// </summary>
     [GeneratedRegex(
         """
-            \G (?> ((?: (?!```|~~~) . )*) )
+            \G (?> ((?: (?!```|~~~|\$\$) . )*) )
             (?<![^\r\n]) (`{3,9}) [^`\r\n]* [\r\n]
             (?> (?: (?!\2) . )* )
             (?<=[\r\n]) \2 (?![^\r\n])
