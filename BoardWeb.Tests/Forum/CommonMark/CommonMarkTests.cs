@@ -45,6 +45,7 @@ public sealed partial class CommonMarkTests
         ],
         ["Addresses without angle brackets are links"] = [602, 608, 611],
         ["The description of a picture that is shown as a link can have emphasis"] = [585, 589],
+        ["A space or tab that is written as a reference keeps its width"] = [40],
         ["Labels are compared without regard to case, but ẞ is not SS"] = [540],
     };
 
@@ -68,7 +69,7 @@ public sealed partial class CommonMarkTests
     [Fact]
     public void No_word_disappears_where_a_post_looks_different()
     {
-        foreach (var number in Different.SelectMany(d => d.Value).Except([161, 503, 531, 565, 571, 585, 589]))
+        foreach (var number in Different.SelectMany(d => d.Value).Except([40, 161, 503, 531, 565, 571, 585, 589]))
         {
             var (markdown, _, _) = Examples[number];
             var shown = Parsed(MarkdownText.ToHtml(markdown));

@@ -21,6 +21,8 @@ const words = new RegExp([
   /[\u3000-\u9fff\uac00-\ud7af\uff00-\uffef]/u,
   /^(?!\s*\p{L}(?!\p{L}))(?:[^\\^_=+<>-]|_(?=\p{L}{2})|-(?! ))*?\s[("'*_~[|]*\p{L}{2,}(?!\p{L}| *[-=+^(<>/]|_[^\s_])/u,
 ].map(pattern => pattern.source).join('|'), 'u');
+const amounts = /^\d[\d.,]*(?:, \d[\d.,]*)+$/;
+const nextIsPrice = /^[^$\n]{0,80}\d ?\$(?![^\s.,;:!?)])/;
 const beforeVariable = /(?:[^\\][/:;="~–&]|[^\\^_]-|\s')$/;
 
 /** @param {string} tex */
@@ -46,6 +48,8 @@ export function formulaAt(text, at) {
   const tex = displayed ?? single;
   if (!found || !tex) return found?.[0] ?? '';
   if (isProse(tex) || (beginsVariable.test(text.slice(inLine.lastIndex, inLine.lastIndex + 2)) && !onlyTex.test(tex))) return '';
+  // $5-$10, 5$ or 8$
+  if (amounts.test(tex) && (/\d[-–/]/.test(text.substring(at - 2, at)) || nextIsPrice.test(text.slice(inLine.lastIndex)))) return '';
   return (displayed ? !tex.includes('\n') || /[\\^_=]/.test(tex) : fitsSingleDollars(tex)) ? found[0] : '';
 }
 
@@ -114,21 +118,8 @@ export function isInFormula(line, at) {
 }
 
 /**
- * A text with a word in place of each formula, for rules that would take its signs for code, and a function that puts them back.
- * @param {string} text
+ * Whether a text becomes a part of a formula that begins before it.
+ * @type {(before: string, text: string, after: string) => boolean}
  */
-export function hideFormulas(text) {
-  /** @type {string[]} */
-  const hidden = [];
-  let [rest, done] = ['', 0];
-  for (const { 0: sign, index } of formulas.areOn ? text.matchAll(/\\.|\$/g) : []) {
-    if (sign !== '$' || index < done) continue;
-    const formula = formulaLinesAt(text, index) ? text.slice(index, inLines.lastIndex) : formulaAt(text, index);
-    if (!formula) continue;
-    rest += `${text.slice(done, index)}\ua66e${hidden.push(formula) - 1}\ua66e`;
-    done = index + formula.length;
-  }
-  /** @param {string} changed */
-  const restore = changed => changed.replace(/\ua66e(\d+)\ua66e/g, (word, i) => hidden[i] ?? word);
-  return { rest: rest + text.slice(done), restore };
-}
+export const completesFormula = (before, text, after) =>
+  formulasIn(before + text + after).some(([from, to]) => from < before.length && before.length + text.length <= to);

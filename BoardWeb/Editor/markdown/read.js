@@ -53,6 +53,7 @@ function inlinesOf(tokens, isTyped) {
     if (products.includes(token)) return textOf(token.markup);
     if (token.type === 'text') return textOf(token.content.replaceAll(joiner, '').replace(/[\r\n]/g, ' '));
     if (token.type === 'code_inline') return [schema.text(token.content, [marks.code.create()])];
+    if (token.type === 'literal') return [schema.text(token.content, [marks.literal.create()])];
     if (token.type === 'image') return [nodes.image.create({ src: targetOf(token), alt: wordsOf(token) })];
     if (token.type === 'dollar') return [nodes.dollar.create()];
     if (token.tag === 'br') return [nodes.hard_break.create()];
@@ -162,6 +163,16 @@ function ifShown(make) {
  * @param {string} markdown
  */
 export const readLine = markdown => ifShown(() => inlinesOf(parser.parseInline(markdown, {})[0].children ?? [], true));
+
+/**
+ * Says whether a line of a text is in a block of code. The first line has the number 0.
+ * @param {string} markdown
+ * @returns {(line: number) => boolean}
+ */
+export function codeLinesIn(markdown) {
+  const blocks = parser.parse(markdown, {}).filter(token => token.tag === 'code');
+  return line => blocks.some(({ map }) => map && map[0] <= line && line < map[1]);
+}
 
 /**
  * The outermost blocks of a text, with their places in it. Only white space is between them.

@@ -15,10 +15,10 @@ internal static partial class Formulas
     public static bool MayBeIn(string body) => body.Contains('$') || body.Contains(Class, StringComparison.Ordinal);
 
     /// <summary>The length of the formula within a line with which a text begins; 0 if there is none.</summary>
-    /// <param name="before">The character before the text.</param>
-    public static int LengthInLine(char before, ReadOnlySpan<char> text)
+    /// <param name="before">What precedes the text.</param>
+    public static int LengthInLine(ReadOnlySpan<char> before, ReadOnlySpan<char> text)
     {
-        if (char.IsAsciiLetterOrDigit(before) || before is '$' or '`')
+        if (before is [.., var last] && (char.IsAsciiLetterOrDigit(last) || last is '$' or '`'))
             return 0;
         foreach (var found in InLine().EnumerateMatches(text))
         {
@@ -28,6 +28,10 @@ internal static partial class Formulas
             var isDisplayed = source[1] == '$';
             var tex = isDisplayed ? source[2..^2] : source[1..^1];
             if (IsProse(tex) || (BeginsVariable().IsMatch(text[found.Length..]) && !OnlyTex().IsMatch(tex)))
+                return 0;
+            // $5-$10, 5$ or 8$
+            var endsRange = before is [.., >= '0' and <= '9', '-' or '–' or '/'];
+            if (Amounts().IsMatch(tex) && (endsRange || NextIsPrice().IsMatch(text[found.Length..])))
                 return 0;
             var isFormula = isDisplayed ? !tex.Contains('\n') || HasSigns(tex) : FitsSingleDollars(tex);
             return isFormula ? found.Length : 0;
@@ -86,6 +90,13 @@ internal static partial class Formulas
     /// <summary>What follows the dollar sign of a variable or a price.</summary>
     [GeneratedRegex(@"\A(?:_?[A-Za-z0-9]|[{(]|\.[0-9])")]
     private static partial Regex BeginsVariable();
+
+    [GeneratedRegex(@"\A[0-9][0-9.,]*(?:, [0-9][0-9.,]*)+\z")]
+    private static partial Regex Amounts();
+
+    /// <summary>The next dollar sign in the line ends a price.</summary>
+    [GeneratedRegex(@"\A[^$\r\n]{0,80}[0-9] ?\$(?![^\s.,;:!?)])")]
+    private static partial Regex NextIsPrice();
 
     /// <summary>What neither shells nor the paths of Windows have.</summary>
     [GeneratedRegex(@"\A\\[A-Za-z]|\^[*{\\]|[_\\]\{")]
