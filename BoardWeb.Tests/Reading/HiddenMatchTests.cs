@@ -30,12 +30,16 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
         Guid[] visible = [await ann.ReplyAsync(open, _word), await ann.ReplyAsync(other, _word)];
         var (staff, _) = await mona.TopicAsync(await StaffChannelAsync(stage), _word);
         // Two words of equal weight, and two neighbours of a typo. Hidden posts have only one of each, and the typo itself.
+        var part = Random.Shared.GetString("bcdfghjkmpqvwxz", 12);
         var (left, right, typo) = ($"{_word}l", $"{_word}r", Random.Shared.GetString("bcdfghjkmpqvwxz", 12));
-        await ann.ReplyAsync(open, $"{left} b{typo}");
+        await ann.ReplyAsync(open, $"{left} b{typo} ketten{part}");
         var spelled = await ann.ReplyAsync(other, $"{right} k{typo}");
-        var secret = $"{_word} {_word}secret {right} v{typo} k{typo} x{typo}";
+        // More compounds than one expression takes, and the words of which the visible compound is made.
+        var compounds = string.Join(' ', Enumerable.Range(0, 100).Select(_ => Random.Shared.GetString("bcdfghjkmpqvwxz", 5) + part));
+        var secret = $"{_word} {_word}secret {right} v{typo} k{typo} x{typo} {part} {part}7 ketten {compounds}";
         var before = await AnswersAsync();
         Assert.Contains(before, page => page.Contains($"\"added\":[\"b{typo}\",\"k{typo}\"]", StringComparison.Ordinal));
+        Assert.Contains($"ketten{part}", before[^1], StringComparison.Ordinal);
 
         await Task.WhenAll(Enumerable.Range(0, 11).Select(_ => mona.ReplyAsync(staff, secret)));
         await sam.ReplyAsync(open, secret);
@@ -63,7 +67,7 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
                 var q in new[] { _word, $"{_word}&order=best", $"{_word}*", $"{_word}secret", $"{_word}&topic={open}", $"from:{mona.Name}" }
             )
                 answers.AddRange((await PagesAsync(ann, $"q={q}")).Select(page => page.ToJsonString()));
-            foreach (var q in new[] { $"{left}+{right}", $"{_word}+{right}+{_word}secret", $"{_word}+-{right}", $"v{typo}" })
+            foreach (var q in new[] { $"{left}+{right}", $"{_word}+{right}+{_word}secret", $"{_word}+-{right}", $"v{typo}", part })
                 answers.AddRange((await PagesAsync(ann, $"q={q}&match=some")).Select(page => page.ToJsonString()));
             return answers;
         }

@@ -102,14 +102,61 @@ public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_dashes_exclude_nothing_and_the_page_offers_a_word_whose_dash_hides_all_results()
+    public async Task Two_dashes_exclude_nothing_and_the_page_searches_for_a_word_whose_dash_hides_all_results()
     {
         var topic = await TopicAsync("Containers", "`docker run --privileged fails`, and so does `docker run -detach`");
         Assert.Equal([topic], TopicsIn(await AskAsync("docker run --privileged fails")));
         Assert.Equal([topic], TopicsIn(await AskAsync("docker run --privileged fails", "order=newest")));
         Assert.Null((await PageAsync("dockyard999 -absent999")).QuerySelector("#dashes"));
-        Assert.Empty((await PageAsync("docker run -detach")).QuerySelectorAll(".hits li"));
-        Assert.Single((await _mona.Browser.FollowAsync("#dashes a")).QuerySelectorAll(".hits li"));
+        var page = await PageAsync("docker run -detach");
+        Assert.Equal((1, "detach"), (page.QuerySelectorAll(".hits li").Length, page.QuerySelector("#dashes b")?.TextContent));
+        Assert.Single((await _mona.Browser.FollowAsync("#search-order a:not([aria-current])")).QuerySelectorAll(".hits li"));
+        Assert.Empty(await AskAsync("docker run -detach"));
+
+        // While the exclusion leaves a result, it holds. The page offers the topic that has all words.
+        await TopicAsync("A morning run", "Five miles");
+        await stage.A.IndexAsync();
+        Assert.Equal("A morning run", Assert.Single((await PageAsync("docker run -detach")).QuerySelectorAll(".hits h2")).TextContent);
+        Assert.Equal(2, (await _mona.Browser.FollowAsync("#dashes a")).QuerySelectorAll(".hits li").Length);
+    }
+
+    [Theory]
+    [InlineData("Versammlung", "Mitgliederversammlung")]
+    [InlineData("iphone", "iPhone15")]
+    [InlineData("pointer", "NullPointerException")]
+    public async Task A_whole_word_in_one_reply_ranks_above_a_part_in_a_title(string word, string compound)
+    {
+        var whole = await TopicAsync("Other", "Text");
+        await _mona.ReplyAsync(whole, word);
+        var part = await TopicAsync(compound, compound);
+        Assert.Equal([whole, part], TopicsIn(await AskAsync(word)));
+    }
+
+    [Fact]
+    public async Task A_compound_of_two_words_ranks_between_both_words_and_one_of_them()
+    {
+        var both = await TopicAsync("Versammlung der Mitglieder", "Text");
+        var compound = await TopicAsync("Mitgliederversammlung", "Text");
+        var one = await TopicAsync("Mitglieder", "Text");
+        Assert.Equal([both, compound, one], TopicsIn(await AskAsync("Mitglieder Versammlung")));
+    }
+
+    [Fact]
+    public async Task A_word_that_is_found_as_a_part_is_no_typo()
+    {
+        var topic = await TopicAsync("Kettensäge", "Zu verleihen");
+        await TopicAsync("Zwei Tage", "Frei");
+        Assert.Equal([topic], TopicsIn(await AskAsync("Säge")));
+    }
+
+    [Fact]
+    public async Task Four_Chinese_characters_are_found_as_two_words_and_nothing_is_missing_between_them()
+    {
+        var (whole, apart) = (await TopicAsync("修改密码", "如题"), await TopicAsync("密码忘了，想要修改", "如题"));
+        var one = await TopicAsync("密码", "如题");
+        var items = await AskAsync("修改密码");
+        Assert.Equal([whole, apart, one], TopicsIn(items));
+        Assert.Empty(items[1]!["missing"]!.AsArray());
     }
 
     [Fact]

@@ -42,6 +42,25 @@ public sealed class SearchIndexTests(MariaDbStage stage)
     }
 
     [Fact]
+    public async Task An_erasure_leaves_no_parts_of_its_words_and_other_compounds_are_still_found()
+    {
+        using var index = new SearchIndex(IndexFile, Guid.NewGuid());
+        var (compound, piece, run, kept) = (Word(), Word(), Word(), Post("Kettensäge Windows10"));
+        var erased = Post($"a{compound}жжж my{piece.ToUpperInvariant()} {run}15") with { Topic = kept.Topic };
+        index.Add([kept, erased]);
+        Assert.All([compound, piece, run], word => Assert.True(Has(word)));
+        index.Add([erased with { Body = null, IsErased = true }]);
+        Assert.DoesNotContain([compound, piece, run], Has);
+        Assert.False(Has("...жж")); // of three letters, by which compounds are found
+        index.Add([Post("Kreissäge")]);
+        foreach (var (typed, count) in new[] { ("Säge", 2), ("Windows", 1) })
+        {
+            var question = Question.Of(SearchQuery.Parse(typed).Query!, matchesSome: false, mendsTypos: false);
+            Assert.Equal(count, (await index.FindAsync(question, SearchScope.Everything, null, 9, default)).Count);
+        }
+    }
+
+    [Fact]
     public void A_purge_that_a_restart_has_interrupted_goes_on()
     {
         var (ring, word) = (Guid.NewGuid(), Word());

@@ -71,8 +71,11 @@ public sealed class SearchModel(
     /// <summary>The topics of the results that have an accepted answer.</summary>
     public HashSet<Guid> Solved { get; private set; } = [];
 
-    /// <summary>The words with a dash before them, if there are results only without these dashes; otherwise empty.</summary>
+    /// <summary>The words with a dash before them, if a result has all words only without these dashes; otherwise empty.</summary>
     public string Excluded { get; private set; } = "";
+
+    /// <summary>The dashes have left no result, so the <see cref="Excluded"/> words were searched for, as in a pasted command.</summary>
+    public bool IgnoresDashes { get; private set; }
 
     /// <summary>The form for a new topic with the search as its title; null if the search is no question to the board.</summary>
     public string? NewTopicAddress =>
@@ -107,7 +110,7 @@ public sealed class SearchModel(
     {
         var parameters = new Dictionary<string, string?>
         {
-            ["q"] = Q,
+            ["q"] = IgnoresDashes ? Query!.TextWithoutDashes : Q,
             ["topic"] = Topic?.Id.ToString(),
             ["channel"] = Channel,
             ["author"] = Author,
@@ -185,23 +188,29 @@ public sealed class SearchModel(
 
     private async Task FindPostsAsync(SearchQuery query, SearchScope scope, Guid? before, RankCursor? after, CancellationToken cancel)
     {
-        Result = await FindAsync(query, BoardSearch.PageSize);
+        Result = await FindAsync(query);
+        var mayBeCommand = Result is { Fault: null, Query.Unwanted.Count: > 0 } && Result.Hits.All(hit => hit.Missing != 0);
+        if (mayBeCommand && before is null && after is null && search.Parse(query.TextWithoutDashes, query.Filters).Query is { } literal)
+        {
+            var other = await FindAsync(literal);
+            IgnoresDashes = Result.Hits.Count == 0 && other.Hits.Count > 0;
+            if (IgnoresDashes || other.Hits.Any(hit => hit.Missing == 0))
+                Excluded = string.Join(", ", Result.Query.Unwanted.Select(term => term.Text));
+            if (IgnoresDashes)
+                Result = other;
+        }
         List<Guid> found = [.. Result.Hits.Select(hit => hit.Post.Topic).Distinct()];
         Replies = await ranked.RepliesAsync(found, cancel);
         Solved = [.. (await ranked.AnswersAsync(found, cancel)).Keys];
-        if (Result is not { Hits.Count: 0, Fault: null, Query.Unwanted.Count: > 0 } || before is not null || after is not null)
-            return;
-        if (search.Parse(query.TextWithoutDashes, query.Filters).Query is { } other && (await FindAsync(other, 1)).Hits.Count > 0)
-            Excluded = string.Join(", ", Result.Query.Unwanted.Select(term => term.Text));
 
-        Task<SearchResult> FindAsync(SearchQuery typed, int limit)
+        Task<SearchResult> FindAsync(SearchQuery typed)
         {
             // The link to further posts of a topic lists those that its result has counted.
             var matchesSome = IsRanked || (Topic is not null && Order == RankedSearch.Best);
             var question = Question.Of(typed, matchesSome, Typos != false);
             return IsRanked
-                ? ranked.FindAsync(question, scope, after, limit, User, cancel)
-                : search.FindAsync(question, scope, before, limit, User, cancel);
+                ? ranked.FindAsync(question, scope, after, BoardSearch.PageSize, User, cancel)
+                : search.FindAsync(question, scope, before, BoardSearch.PageSize, User, cancel);
         }
     }
 }

@@ -35,27 +35,58 @@ internal sealed class CommonWords
 
     private const string German = "wer wann warum wieso gibt jemand bitte schon beim";
 
-    private const string Polish = "a oraz lub gdzie kiedy dlaczego ktory ktora ktore ten ta te sa byl mi mnie moj moja przy bez ktos mozna";
+    private const string French = "où ça";
 
+    private const string Spanish = "dónde cómo cuál cuándo quién";
+
+    private const string Polish =
+        "a oraz lub gdzie kiedy dlaczego ktory ktora ktore ten ta te sa byl mi mnie moj moja przy bez ktos mozna "
+        + "się że już który która które są był mój ktoś można";
+
+    /// <summary>The words in the library's lists that are also nouns, or other words that people search for.</summary>
+    private static readonly Dictionary<string, string> Meaningful = new()
+    {
+        ["cs"] = "článek článku články strana téma tipy zprávy nový nové první pravé",
+        ["da"] = "have",
+        ["de"] = "weg waren würde würden",
+        ["es"] = "estado estados estada estadas era eras haya hayas tenida tenidas",
+        ["fi"] = "voi",
+        ["fr"] = "son ton été as aura auras avions sommes fût",
+        ["hi"] = "घर वर्ग",
+        ["hu"] = "cikk cikkek cikkeket bár nagy nagyobb új újabb első utolsó teljes",
+        ["id"] = "kecil lama saat macam",
+        ["it"] = "era faccia facciate fosse fossi",
+        ["nl"] = "haar meer wezen wil waren",
+        ["no"] = "ved vår",
+        ["pt"] = "era",
+        ["ro"] = "mine",
+        ["ru"] = "жизнь человек",
+        ["sv"] = "vår mina sitta",
+        ["tr"] = "yüz",
+    };
+
+    /// <summary><c>Telling</c> has folded words, and <c>All</c> those of <see cref="KeysOf"/>.</summary>
     private static readonly (SearchLanguage Language, FrozenSet<string> Telling, FrozenSet<string> All)[] Lists =
     [
         .. from language in SearchLanguage.All
         let telling = language.CommonWords.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-        let more = StopWordsOf(language.Code).Select(word => SearchWords.Joined(SearchWords.Of(word)))
-        select (language, telling.ToFrozenSet(), telling.Concat(more).ToFrozenSet()),
+        let more = StopWordsOf(language.Code).Select(word => string.Join(' ', KeysIn(word)))
+        let meaningful = KeysIn(Meaningful.GetValueOrDefault(language.Code, ""))
+        select (language, telling.ToFrozenSet(), telling.Concat(more).Except(meaningful).ToFrozenSet()),
     ];
 
     private readonly int _skipped;
 
-    /// <param name="words">The folded words of a question.</param>
+    /// <param name="words">The words of a question, from <see cref="KeysOf"/>.</param>
     /// <param name="readers">The code of the reader's language.</param>
     public CommonWords(HashSet<string> words, string readers)
     {
         var own = Lists.Where(list => list.Language.Code == readers).Sum(list => list.Language.Bit);
         var counts = (
             from list in Lists
-            let telling = words.Count(list.Telling.Contains)
-            let all = words.Count(list.All.Contains)
+            let common = words.Where(list.All.Contains).ToList()
+            let telling = common.Count(word => list.Telling.Contains(SearchWords.Joined(SearchWords.Of(word))))
+            let all = common.Count
             where telling >= 2 || (telling == 1 && all >= 3) || (list.Language.Bit == own && all > 0)
             select (list.Language.Bit, Words: list.Language.Bit == own && all >= 2 ? all + 1 : all) // a close call goes to the reader's
         ).ToList();
@@ -73,8 +104,18 @@ internal sealed class CommonWords
     /// <summary>The question has enough common words to be sure of its <see cref="Languages"/>.</summary>
     public bool TellLanguage { get; }
 
+    /// <summary>The words of a term as they are compared with the lists. Latin letters keep their accents: "thé" is not "the".</summary>
+    public static IEnumerable<string> KeysOf(SearchTerm term) => KeysIn(term.Text);
+
     public bool Contains(string word) =>
         Lists.Any(list => (list.Language.HasOwnScript || (_skipped & list.Language.Bit) != 0) && list.All.Contains(word));
+
+    /// <summary>Romanian is written with commas or with cedillas.</summary>
+    private static IEnumerable<string> KeysIn(string text) =>
+        from word in SearchWords.Of(text)
+        select char.IsAsciiLetter(word.Text[0])
+            ? text[word.Start..word.End].ToLowerInvariant().Replace('ș', 'ş').Replace('ț', 'ţ')
+            : word.Text;
 
     private static IEnumerable<string> StopWordsOf(string language) =>
         language switch
@@ -85,9 +126,9 @@ internal sealed class CommonWords
             "de" => GermanAnalyzer.DefaultStopSet.Concat(German.Split(' ')),
             "el" => GreekAnalyzer.DefaultStopSet,
             "en" => EnglishAnalyzer.DefaultStopSet.Concat(English.Split(' ')),
-            "es" => SpanishAnalyzer.DefaultStopSet,
+            "es" => SpanishAnalyzer.DefaultStopSet.Concat(Spanish.Split(' ')),
             "fi" => FinnishAnalyzer.DefaultStopSet,
-            "fr" => FrenchAnalyzer.DefaultStopSet,
+            "fr" => FrenchAnalyzer.DefaultStopSet.Concat(French.Split(' ')),
             "hi" => HindiAnalyzer.DefaultStopSet,
             "hu" => HungarianAnalyzer.DefaultStopSet,
             "id" => IndonesianAnalyzer.DefaultStopSet,

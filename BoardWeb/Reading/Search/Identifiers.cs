@@ -1,6 +1,6 @@
 namespace Connect.BoardWeb.Reading.Search;
 
-/// <summary>Finds the pieces of words like <c>NullPointerException</c> and <c>HTTPServer</c>. "Wi-Fi" has the piece "wifi".</summary>
+/// <summary>Finds the pieces of words like <c>NullPointerException</c> and <c>HTTPServer</c>.</summary>
 internal static class Identifiers
 {
     /// <summary>Longer words are usually keys or encoded files, and so are those with shorter pieces.</summary>
@@ -25,21 +25,29 @@ internal static class Identifiers
             if (from > start)
                 Add(from, end);
         }
-        // Longer chains are usually parts of addresses.
-        for (var i = 1; i < words.Count; i++)
-            if (FollowsHyphen(i) && !FollowsHyphen(i - 1) && !FollowsHyphen(i + 1))
-                if (SearchWords.Of(words[i - 1].Text + words[i].Text) is [var joined] && SearchVocabulary.Lists(joined.Text))
-                    pieces.Add(new(joined.Text, words[i - 1].Start, words[i].End));
         return pieces;
-
-        bool FollowsHyphen(int i) =>
-            i > 0 && i < words.Count && words[i - 1].End + 1 == words[i].Start && text[words[i - 1].End] is '-' or '\u2010' or '\u2011';
 
         void Add(int start, int end)
         {
             if (end - start >= MinPiece && SearchWords.Of(text[start..end]) is [var piece])
                 pieces.Add(new(piece.Text, start, end));
         }
+    }
+
+    /// <summary>Each two words with a hyphen between them as one word: "wifi" for "Wi-Fi".</summary>
+    /// <param name="words">Those of the text.</param>
+    public static List<SearchWord> JoinedOf(string text, IReadOnlyList<SearchWord> words)
+    {
+        var pairs = new List<SearchWord>();
+        // Longer chains are usually parts of addresses.
+        for (var i = 1; i < words.Count; i++)
+            if (FollowsHyphen(i) && !FollowsHyphen(i - 1) && !FollowsHyphen(i + 1))
+                if (SearchWords.Of(words[i - 1].Text + words[i].Text) is [var joined] && SearchVocabulary.Lists(joined.Text))
+                    pairs.Add(new(joined.Text, words[i - 1].Start, words[i].End));
+        return pairs;
+
+        bool FollowsHyphen(int i) =>
+            i > 0 && i < words.Count && words[i - 1].End + 1 == words[i].Start && text[words[i - 1].End] is '-' or '\u2010' or '\u2011';
     }
 
     /// <summary>After capitals, two small letters must follow, because "URLs" has no pieces.</summary>

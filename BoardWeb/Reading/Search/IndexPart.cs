@@ -16,6 +16,11 @@ internal sealed class IndexPart
         Oldest = $"SELECT rowid FROM {Table} WHERE {Table} MATCH ?1 AND rowid >= ?2 AND rowid <= ?3 ORDER BY rowid";
         Newest = $"{Oldest} DESC";
         Matching = $"SELECT rowid FROM {Table} WHERE {Table} MATCH ?1 ORDER BY rowid";
+        OldestOfAny = $"""
+            SELECT DISTINCT {Table}.rowid FROM json_each(?1) CROSS JOIN {Table}
+            WHERE {Table} MATCH value AND {Table}.rowid >= ?2 AND {Table}.rowid <= ?3 ORDER BY 1
+            """;
+        NewestOfAny = $"{OldestOfAny} DESC";
     }
 
     public int Number { get; }
@@ -25,7 +30,7 @@ internal sealed class IndexPart
 
     public string Table { get; }
 
-    /// <summary>The column <c>pieces</c> has the <see cref="Identifiers"/>. The row of a title has its words in <c>body</c>.</summary>
+    /// <summary>The column <c>pieces</c> has the <see cref="IndexedPieces"/>. The row of a title has its words in <c>body</c>.</summary>
     public string Create =>
         $"""
             CREATE VIRTUAL TABLE {Table} USING fts5 (
@@ -45,6 +50,12 @@ internal sealed class IndexPart
 
     /// <summary>As <see cref="Oldest"/> without limits, which SQLite would check again for each row.</summary>
     public string Matching { get; }
+
+    /// <summary>As <see cref="Oldest"/>, for a JSON array of expressions. SQLite runs one after the other, and sorts their rows.</summary>
+    public string OldestOfAny { get; }
+
+    /// <inheritdoc cref="OldestOfAny"/>
+    public string NewestOfAny { get; }
 
     public static IndexPart Of(Guid topic)
     {

@@ -55,24 +55,26 @@ internal sealed class IndexPurge(IndexReader index, SearchVocabulary vocabulary)
     private void Plan(IndexPart part, long requests)
     {
         _steps.Enqueue(() => Statements.Execute($"INSERT INTO {part.Table} ({part.Table}) VALUES ('optimize')"));
-        _steps.Enqueue(() => Rewrite(($"{part.Table}_data", "TRUE"), ($"{part.Table}_idx", "TRUE")));
+        _steps.Enqueue(() => Rewrite([($"{part.Table}_data", "TRUE"), ($"{part.Table}_idx", "TRUE")]));
         _steps.Enqueue(() => vocabulary.NoteUnused(part));
         _steps.Enqueue(() =>
         {
             // Once in each round of the parts.
             if (Statements.Number("SELECT 1 FROM unpurged WHERE part > ?1", (long)part.Number) is null && vocabulary.HasUnused)
-                Rewrite(SearchVocabulary.UsedRows);
+                Rewrite(SearchVocabulary.UsedRows, SearchVocabulary.DeleteUnusedLongWords);
             Statements.Run("DELETE FROM unpurged WHERE part = ?1 AND requests = ?2", (long)part.Number, requests);
             _logHasWords = true;
         });
     }
 
     /// <summary>Empties tables, which overwrites all their pages, and fills them again with the rows that meet a condition.</summary>
-    private void Rewrite(params (string Table, string Kept)[] tables)
+    /// <param name="before">Statements that run first, in the same transaction.</param>
+    private void Rewrite((string Table, string Kept)[] tables, string before = "")
     {
         Statements.Execute("ATTACH '' AS scratch"); // a temporary file, which is deleted below
         Statements.InTransaction(() =>
         {
+            Statements.Execute(before);
             foreach (var (table, kept) in tables)
                 Statements.Execute(
                     $"""

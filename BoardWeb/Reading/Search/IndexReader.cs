@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Connect.Node.Database;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
@@ -63,10 +64,22 @@ internal sealed class IndexReader : IDisposable
             ? new(Statements, part.Matching, match)
             : new(Statements, newestFirst ? part.Newest : part.Oldest, match, range.First, range.Last);
 
-    /// <inheritdoc cref="Cursor"/>
-    public IEnumerable<long> Rows(IndexPart part, string match, (long First, long Last) range, bool newestFirst)
+    /// <summary>The rows of a part that match any of some expressions.</summary>
+    public NumberCursor CursorOfAny(IndexPart part, List<string> matches, (long First, long Last) range, bool newestFirst) =>
+        matches is [var match]
+            ? Cursor(part, match, range, newestFirst)
+            : new(
+                Statements,
+                newestFirst ? part.NewestOfAny : part.OldestOfAny,
+                JsonSerializer.Serialize(matches),
+                range.First,
+                range.Last
+            );
+
+    /// <inheritdoc cref="CursorOfAny"/>
+    public IEnumerable<long> Rows(IndexPart part, List<string> matches, (long First, long Last) range, bool newestFirst)
     {
-        using var rows = Cursor(part, match, range, newestFirst);
+        using var rows = CursorOfAny(part, matches, range, newestFirst);
         while (rows.Next() is { } row)
             yield return row;
     }
@@ -88,11 +101,11 @@ internal sealed class IndexReader : IDisposable
 
     /// <summary>The matching posts of a part, oldest first.</summary>
     public IEnumerable<IndexEntry> Oldest(IndexPart part, string match) =>
-        ById(Rows(part, match, AllRows, newestFirst: false).Where(IsPost).Select(EntryOf), newestFirst: false);
+        ById(Rows(part, [match], AllRows, newestFirst: false).Where(IsPost).Select(EntryOf), newestFirst: false);
 
     /// <summary>The rows of the published replies in a topic.</summary>
     public IEnumerable<long> RepliesIn(Guid topic) =>
-        Rows(IndexPart.Of(topic), IndexExpression.Is("topic", [topic]), AllRows, newestFirst: false)
+        Rows(IndexPart.Of(topic), [IndexExpression.Is("topic", [topic])], AllRows, newestFirst: false)
             .Where(row => IndexRow.KindOf(row) == RowKind.Reply && !IndexRow.IsRemoved(row));
 
     /// <summary>The rows of all matching posts, newest first.</summary>

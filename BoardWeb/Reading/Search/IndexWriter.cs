@@ -91,23 +91,24 @@ internal sealed class IndexWriter(IndexReader index)
     private long Enter(IndexedPost post, string text, int slot, List<WordRow> rows)
     {
         var (title, body, part) = (SearchWords.Of(post.Title), SearchWords.Of(text), IndexPart.Of(post.Topic));
-        var titlePieces = Identifiers.PiecesOf(post.Title, title);
-        List<SearchWord> pieces = [.. titlePieces, .. Identifiers.PiecesOf(text, body)];
+        var (titlePieces, pieces) = (IndexedPieces.Of(post.Title, title), IndexedPieces.Of(text, body));
         var words = title.Count == 0 ? body : title.Concat(body);
-        Vocabulary.Add(words, part);
-        Vocabulary.Add(pieces, part);
+        var languages = SearchLanguage.MaskOf(words);
+        var use = new WordUse(part.Bit, languages, IsPiece: false);
+        Vocabulary.Add(words, use);
+        Vocabulary.Add(titlePieces, use);
+        Vocabulary.Add(pieces, use);
         var kind = post switch
         {
             { IsForModerators: true } => RowKind.ForModerators,
             { Title.Length: > 0 } => RowKind.First,
             _ => RowKind.Reply,
         };
-        var languages = SearchLanguage.MaskOf(words);
         var place = IndexRow.Of(post.Id, slot, languages, post.IsRemoved, kind);
         Statements.Run("INSERT INTO entry VALUES (?1, ?2, ?3, ?4)", place, post.Id, post.Author, (long)languages);
-        rows.Add(new(part, place, post, SearchWords.Joined(title), SearchWords.Joined(body), SearchWords.Joined(pieces)));
+        rows.Add(new(part, place, post, SearchWords.Joined(title), SearchWords.Joined(body), $"{titlePieces.Text} {pieces.Text}"));
         if (kind == RowKind.First)
-            rows.Add(new(part, IndexRow.TitleOf(place), post, "", SearchWords.Joined(title), SearchWords.Joined(titlePieces)));
+            rows.Add(new(part, IndexRow.TitleOf(place), post, "", SearchWords.Joined(title), titlePieces.Text));
         return place;
     }
 

@@ -15,7 +15,7 @@ internal sealed class MatchFinder(IndexReader index, SearchQuery query, SearchSc
     private readonly List<TermVariant> _unwanted = IndexExpression.UnwantedOf(query, index);
 
     /// <summary>The expressions that are read beside the matches to check them, with their place; null after their end.</summary>
-    private readonly Dictionary<(IndexPart Part, string Match), IEnumerator<long>?> _cursors = [];
+    private readonly Dictionary<(IndexPart Part, string Key), IEnumerator<long>?> _cursors = [];
 
     private readonly Dictionary<(IndexPart Part, int Languages), Check> _checks = [];
 
@@ -64,7 +64,7 @@ internal sealed class MatchFinder(IndexReader index, SearchQuery query, SearchSc
         if (_wanted.Count == 0 && LimitsIn(IndexPart.All[0]) is [])
             return index.EntriesIn(range, newestFirst: true);
         var parts = IndexPart.All.Select(part =>
-            WantedIn(part, SearchLanguage.Any) is { } match ? index.Cursor(part, match, range, newestFirst: true) : null
+            WantedIn(part, SearchLanguage.Any) is [var first, ..] ? index.CursorOfAny(part, first.Matches, range, newestFirst: true) : null
         );
         return MergedRows.Of([.. parts.OfType<NumberCursor>()], newestFirst: true).Where(IsNeeded).Select(index.EntryOf);
 
@@ -76,11 +76,17 @@ internal sealed class MatchFinder(IndexReader index, SearchQuery query, SearchSc
         }
     }
 
-    /// <summary>Null if the part has no match.</summary>
-    private string? WantedIn(IndexPart part, int languages)
+    /// <summary>A match is in all of these. There is only one, unless several terms have very many variants. Null if the part has no
+    /// match.</summary>
+    private List<RowSet>? WantedIn(IndexPart part, int languages)
     {
-        List<string?> all = [.. _wanted.Select(term => IndexExpression.AnyOf(term, part, languages, Texts)), .. LimitsIn(part)];
-        return all.Contains(null) ? null : string.Join(" AND ", all);
+        var (terms, limits) = (_wanted.ConvertAll(term => IndexExpression.AnyOf(term, part, languages, Texts)), LimitsIn(part));
+        if (terms.Exists(term => term.Count == 0) || limits.Contains(null))
+            return null;
+        List<string?> common = [.. terms.Where(term => term.Count == 1).Select(term => term[0]), .. limits];
+        return terms.FindAll(term => term.Count > 1) is [_, ..] large
+            ? large.ConvertAll(term => new RowSet(term.ConvertAll(some => string.Join(" AND ", common.Prepend(some)))))
+            : [new RowSet([string.Join(" AND ", common)])];
     }
 
     /// <summary>Null stands for a limit that nothing in the part meets. <see cref="SearchScope.Admits"/> checks the rest.</summary>
@@ -109,29 +115,37 @@ internal sealed class MatchFinder(IndexReader index, SearchQuery query, SearchSc
         var part = IndexPart.Of(post.Topic);
         if (!_checks.TryGetValue((part, post.Languages), out var check))
         {
-            var wanted = WantedIn(part, post.Languages);
-            var unwanted = IndexExpression.AnyOf(_unwanted, part, post.Languages, Texts);
-            _checks[(part, post.Languages)] = check = new(wanted, wanted == WantedIn(part, SearchLanguage.Any), unwanted);
+            var candidates = WantedIn(part, SearchLanguage.Any)?[0].Key;
+            var wanted = WantedIn(part, post.Languages)?.FindAll(rows => rows.Key != candidates);
+            _checks[(part, post.Languages)] = check = new(wanted, new(IndexExpression.AnyOf(_unwanted, part, post.Languages, Texts)));
         }
         var row = InTitles ? IndexRow.TitleOf(post.Row) : post.Row;
-        return (check.IsMet || Has(part, check.Wanted, row, firstRow)) && !Has(part, check.Unwanted, post.Row, firstRow);
+        return check.Wanted is { } all
+            && all.TrueForAll(rows => Has(part, rows, row, firstRow))
+            && !Has(part, check.Unwanted, post.Row, firstRow);
     }
 
-    /// <param name="row">Lower than in all earlier calls for this expression.</param>
-    private bool Has(IndexPart part, string? match, long row, long firstRow)
+    /// <param name="row">Lower than in all earlier calls for these expressions.</param>
+    private bool Has(IndexPart part, RowSet set, long row, long firstRow)
     {
-        if (match is null)
+        if (set.Matches.Count == 0)
             return false;
-        if (!_cursors.TryGetValue((part, match), out var cursor))
-            cursor = Advanced(index.Rows(part, match, (firstRow, row), newestFirst: true).GetEnumerator());
+        if (!_cursors.TryGetValue((part, set.Key), out var cursor))
+            cursor = Advanced(index.Rows(part, set.Matches, (firstRow, row), newestFirst: true).GetEnumerator());
         while (cursor?.Current > row)
             cursor = Advanced(cursor);
-        _cursors[(part, match)] = cursor;
+        _cursors[(part, set.Key)] = cursor;
         return cursor?.Current == row;
 
         static IEnumerator<long>? Advanced(IEnumerator<long> rows) => rows.MoveNext() ? rows : null;
     }
 
-    /// <param name="IsMet">All candidates have what is wanted.</param>
-    private sealed record Check(string? Wanted, bool IsMet, string? Unwanted);
+    /// <param name="Wanted">Without what all candidates have; null if no post in these languages can match.</param>
+    private sealed record Check(List<RowSet>? Wanted, RowSet Unwanted);
+
+    /// <summary>The rows that match any of some expressions.</summary>
+    private sealed record RowSet(List<string> Matches)
+    {
+        public string Key { get; } = string.Join(" OR ", Matches);
+    }
 }

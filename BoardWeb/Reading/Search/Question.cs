@@ -12,8 +12,12 @@ public static class Question
     /// <summary>Of common words, and of one or two letters with a star, only so many count. Each is in nearly all posts.</summary>
     private const int MaxFrequent = 4;
 
-    /// <summary>In scripts without spaces, more letters than these are taken for several words.</summary>
-    private const int MaxJoinedLetters = 4;
+    /// <summary>In scripts without spaces, more letters than these are taken for several words. Chinese characters say more.</summary>
+    private const int MaxJoinedLetters = 4,
+        MaxJoinedHan = 3;
+
+    /// <summary>Only the longest so many words of a search find compounds. A few letters can be in very many words.</summary>
+    private const int MaxWithCompounds = 8;
 
     /// <summary>A term like <c>java.lang.String</c> is split if it has a word of this length. Numbers like 1.5.2 stay together.</summary>
     private const int MinSeparateWord = 3;
@@ -46,18 +50,20 @@ public static class Question
     )
     {
         var typed = query.Typed.Where(each => !each.IsUnwanted).Select(each => each.Term).ToList();
-        var common = new CommonWords([.. typed.SelectMany(term => term.Words)], LanguageTag.LanguageOf(Language.Current));
+        var common = new CommonWords([.. typed.SelectMany(CommonWords.KeysOf)], LanguageTag.LanguageOf(Language.Current));
         var languages = isOwnLanguage || common.TellLanguage ? common.Languages : SearchLanguage.Any;
         var surplus = typed.Where(term => term is { IsBeginning: true, Words: [{ Length: <= 2 }], Text: [.., '*'] }).Skip(Most(splits));
         var terms = typed
             .Except(surplus)
             .SelectMany(term => splits ? Split(term) : [term])
-            .Where(term => term.IsExact || term.IsBeginning || !term.Words.All(common.Contains))
+            .Where(term => term.IsExact || term.IsBeginning || !CommonWords.KeysOf(term).All(common.Contains))
             .DistinctBy(term => (string.Join(' ', term.Words), term.IsExact, term.IsBeginning))
             .Select(term => term.Forms is null ? term : term with { Forms = new(term.Words[0], languages) });
         var ranked = terms.Index().OrderByDescending(term => term.Item.IsExact).ToList();
+        List<SearchTerm> used = [.. ranked.Take(MaxTerms).OrderBy(term => term.Index).Select(term => term.Item)];
+        var longest = used.OrderByDescending(term => term.Words[0].Length).Take(MaxWithCompounds).ToList();
         return (
-            [.. ranked.Take(MaxTerms).OrderBy(term => term.Index).Select(term => term.Item)],
+            used.ConvertAll(term => term.IsExact ? term : term with { Parts = TermParts.Of(term, languages, longest.Contains(term)) }),
             [.. surplus, .. ranked.Skip(MaxTerms).Select(term => term.Item)]
         );
     }
@@ -68,7 +74,10 @@ public static class Question
     private static List<SearchTerm> Split(SearchTerm term)
     {
         var words = SearchWords.Of(term.Text);
-        var splits = words.Count(IsLetter) > MaxJoinedLetters || words.Any(IsSeparate);
+        var splits =
+            words.Count(IsLetter) > MaxJoinedLetters
+            || words.Count(word => TermParts.IsHan(word.Text)) > MaxJoinedHan
+            || words.Any(IsSeparate);
         if (term.IsExact || term.IsBeginning || words.Count == 1 || !splits)
             return [term];
         var pieces = new List<SearchTerm>();

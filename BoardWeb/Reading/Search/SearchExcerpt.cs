@@ -68,12 +68,14 @@ public static class SearchExcerpt
     private static List<(int Start, int End)> Marks(SearchQuery query, string text, bool inAnyLanguage = false)
     {
         var (marks, words) = (new List<(int Start, int End)>(), SearchWords.Of(text));
-        var (languages, pieces) = (inAnyLanguage ? SearchLanguage.Any : SearchLanguage.MaskOf(words), Identifiers.PiecesOf(text, words));
+        var (languages, pieces) = (inAnyLanguage ? SearchLanguage.Any : SearchLanguage.MaskOf(words), IndexedPieces.Of(text, words));
         foreach (var term in query.Wanted.SelectMany(t => t.Alternatives.Prepend(t)))
         {
             marks.AddRange(PlacesOf(term, words, languages));
-            if (!term.IsExact && pieces.Count > 0)
-                marks.AddRange(PlacesOf(term, pieces, languages).Where(place => place.End > place.Start)); // joined words come last
+            if (!term.IsExact)
+                marks.AddRange(PlacesOf(term, pieces.Joined, languages).Concat(PlacesOf(term, pieces.Pieces, languages)));
+            if (term.Parts is { } parts)
+                marks.AddRange(PlacesOf(term, pieces.Runs, languages).Concat(PlacesOfParts(parts, words, pieces, languages)));
         }
         marks.Sort();
         var separate = new List<(int Start, int End)>();
@@ -89,11 +91,40 @@ public static class SearchExcerpt
 
     private static IEnumerable<(int Start, int End)> PlacesOf(SearchTerm term, IReadOnlyList<SearchWord> words, int languages)
     {
+        if (words.Count == 0)
+            yield break;
         var found = term.Forms?.Among(words.Select(word => word.Text)) ?? [];
         var forms = found.Where(form => (form.Languages & languages) != 0).Select(form => form.Form).ToHashSet();
         for (var i = 0; i + term.Words.Count <= words.Count; i++)
             if (forms.Contains(words[i].Text) || IsAt(term, words, i))
                 yield return (words[i].Start, words[i + term.Words.Count - 1].End);
+    }
+
+    /// <summary>A compound is marked as a whole.</summary>
+    private static IEnumerable<(int Start, int End)> PlacesOfParts(
+        TermParts parts,
+        IReadOnlyList<SearchWord> words,
+        IndexedPieces pieces,
+        int languages
+    )
+    {
+        foreach (var compounds in parts.Compounds)
+        foreach (var word in words)
+            if ((compounds.LanguagesOf(word.Text) & languages) != 0)
+                yield return (word.Start, word.End);
+        foreach (var split in parts.Splits.Where(split => (split.Languages & languages) != 0))
+        {
+            var found = split.Phrases.Select(PlacesOfPhrase);
+            if (found.All(places => places.Any()))
+                foreach (var place in found.SelectMany(places => places))
+                    yield return place;
+        }
+
+        IEnumerable<(int Start, int End)> PlacesOfPhrase(IReadOnlyList<string> phrase)
+        {
+            var term = new SearchTerm(phrase, IsExact: true, IsBeginning: false);
+            return new[] { words, pieces.Joined, pieces.Runs }.SelectMany(some => PlacesOf(term, some, languages));
+        }
     }
 
     private static bool IsAt(SearchTerm term, IReadOnlyList<SearchWord> words, int place)

@@ -14,7 +14,7 @@ public sealed class SearchIndex : IDisposable
 {
     /// <summary>The version of the tables, of the indexed texts, of <see cref="SearchWords"/>, and of the languages with their stemmers. If
     /// it changes, the file is rebuilt.</summary>
-    private const string Layout = "8";
+    private const string Layout = "9";
 
     /// <summary>How many of the first posts of a topic can have its title by mistake.</summary>
     private const int MaxOpening = 16;

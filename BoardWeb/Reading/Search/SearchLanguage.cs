@@ -71,7 +71,8 @@ public sealed record SearchLanguage(
         ),
         new(
             "de",
-            "der die das und ist nicht ich ein eine mit auf fur von zu den sie es auch wir im dem in sind war hat wie aber bei noch so man",
+            "der die das und ist nicht ich ein eine mit auf fur von zu den sie es auch wir im dem in sind war hat wie aber bei noch so man "
+                + "am an",
             Latin,
             s => new GermanLightStemFilter(s)
         ),

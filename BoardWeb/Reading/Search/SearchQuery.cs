@@ -18,6 +18,9 @@ public sealed record SearchTerm(IReadOnlyList<string> Words, bool IsExact, bool 
     /// <summary>The words that are among the <see cref="Alternatives"/> because it finds nothing itself.</summary>
     public IReadOnlyList<string> Corrections { get; init; } = [];
 
+    /// <summary>Null unless it also finds parts of words, as it does in a <see cref="Question"/>.</summary>
+    internal TermParts? Parts { get; init; }
+
     /// <summary>This term, which then also matches as the beginning of a word.</summary>
     public SearchTerm OrBegun() =>
         this with

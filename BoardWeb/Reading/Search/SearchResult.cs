@@ -59,7 +59,7 @@ public sealed record SearchResult(IReadOnlyList<SearchHit> Hits, Guid? Next, str
 
     /// <summary>The words that the topic of a result lacks, as they were typed.</summary>
     public IReadOnlyList<string> MissingIn(SearchHit hit) =>
-        [.. Query.Wanted.Where((_, i) => (hit.Missing & (1u << i)) != 0).Select(NameOf)];
+        [.. Query.Wanted.Where((_, i) => Lacks(hit, i) && !IsBetweenFoundWords(hit, i)).Select(NameOf)];
 
     /// <summary>The index has only folded words. This gives corrections the accents that they have in the results.</summary>
     internal SearchQuery WithAccents(SearchQuery query)
@@ -76,6 +76,18 @@ public sealed record SearchResult(IReadOnlyList<SearchHit> Hits, Guid? Next, str
 
         string Written(string folded) => written.GetValueOrDefault(folded, folded);
     }
+
+    private static bool Lacks(SearchHit hit, int term) => (hit.Missing & (1u << term)) != 0;
+
+    /// <summary>A question without spaces is split into all pairs of letters. In 設定変更, the pair 定変 is no word.</summary>
+    private bool IsBetweenFoundWords(SearchHit hit, int term) =>
+        term > 0
+        && term + 1 < Query.Wanted.Count
+        && Query.Wanted[term].Words is [var first, var second]
+        && Query.Wanted[term - 1].Words[^1] == first
+        && Query.Wanted[term + 1].Words[0] == second
+        && !Lacks(hit, term - 1)
+        && !Lacks(hit, term + 1);
 
     /// <summary>Without the signs of the sentence around it. Those of ".NET", "C#" and "--force" stay.</summary>
     private static string NameOf(SearchTerm term) => term.Text.TrimStart([.. "¿¡(['‘（「"]).TrimEnd([.. "?!.,;:…)]'’？！。，、）」؟،।"]);

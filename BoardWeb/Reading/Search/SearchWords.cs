@@ -83,6 +83,8 @@ public sealed class SearchWords
             EndWord();
         if (_word.Length == 0)
             (_start, _kind) = (start, kind);
+        if (!rune.IsAscii && Rune.IsDigit(rune))
+            rune = new('0' + (int)Rune.GetNumericValue(rune)); // ۱۴۰۳ is 1403
         Span<char> letter = stackalloc char[2];
         _word.Append(letter[..rune.EncodeToUtf16(letter)]);
         _end = end;

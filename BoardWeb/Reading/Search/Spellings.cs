@@ -18,6 +18,8 @@ internal static partial class Spellings
             word is ['e', not '-', _, _, _, ..] ? word.Insert(1, "-") : word,
             Umlaut().Replace(word, "$0e"), // the dots are removed later, as all accents are
             word.Length >= MinLengthWithUmlaut ? UmlautE().Replace(word, "") : word,
+            LongVowel().Replace(word, ""),
+            WithoutLongVowel().Replace(word, "ー"),
         ];
         return all.Where(other => other != word);
     }
@@ -30,4 +32,12 @@ internal static partial class Spellings
 
     [GeneratedRegex("(?<=(?<![aeq])[aou])e(?=..)", RegexOptions.CultureInvariant)]
     private static partial Regex UmlautE();
+
+    /// <summary>At the end of a long word in Katakana, this mark is optional: ユーザー and ユーザ.</summary>
+    [GeneratedRegex("(?<=[ァ-ヺー]{3})ー(?![ァ-ヺー])", RegexOptions.CultureInvariant)]
+    private static partial Regex LongVowel();
+
+    /// <summary>At the end of a term, a word is found with the mark anyway.</summary>
+    [GeneratedRegex("(?<=[ァ-ヺー]{2}[ァ-ヺ])(?=[^ァ-ヺー])", RegexOptions.CultureInvariant)]
+    private static partial Regex WithoutLongVowel();
 }

@@ -1,7 +1,8 @@
 namespace Connect.BoardWeb.Reading.Search;
 
 /// <param name="Terms">Bit i is set if the row has term i.</param>
-internal readonly record struct TermMatch(long Row, uint Terms);
+/// <param name="Whole">Those of them that it has as whole words.</param>
+internal readonly record struct TermMatch(long Row, uint Terms, uint Whole);
 
 /// <summary>Reads the published posts with any of some terms. It checks the authors and times of a scope, but not its topics.</summary>
 /// <param name="terms">At most 32.</param>
@@ -12,8 +13,8 @@ internal sealed class TermMatches(IndexReader index, IReadOnlyList<List<TermVari
     private readonly List<Variants> _lists =
     [
         .. from term in terms.Index()
-        from same in term.Item.GroupBy(variant => variant.Languages)
-        select new Variants(1u << term.Index, same.Key, [.. same]),
+        from same in term.Item.GroupBy(variant => (variant.Languages, variant.IsWhole))
+        select new Variants(1u << term.Index, same.Key.Languages, same.Key.IsWhole, [.. same]),
     ];
 
     /// <summary>The rows of a part in their order.</summary>
@@ -30,24 +31,27 @@ internal sealed class TermMatches(IndexReader index, IReadOnlyList<List<TermVari
         var (lists, cursors) = (new List<Variants>(), new List<NumberCursor>());
         foreach (var list in _lists)
         {
-            if (IndexExpression.AnyOf(list.All, part, SearchLanguage.Any, "body") is not { } match)
+            if (IndexExpression.AnyOf(list.All, part, SearchLanguage.Any, "body") is not [_, ..] matches)
                 continue;
             lists.Add(list);
-            cursors.Add(index.Cursor(part, match + authors, range, newestFirst: false));
+            cursors.Add(index.CursorOfAny(part, matches.ConvertAll(match => match + authors), range, newestFirst: false));
         }
         using var rows = new MergedRows(cursors, newestFirst: false);
         for (var hasMore = rows.MoveNext(); hasMore; )
         {
-            var (row, found) = (rows.Row, 0u);
+            var (row, found, whole) = (rows.Row, 0u, 0u);
             do
             {
-                var (term, languages, _) = lists[rows.Source];
+                var (term, languages, isWhole, _) = lists[rows.Source];
                 if (languages == SearchLanguage.Any || (languages & (IndexRow.LanguagesOf(row) ?? index.EntryOf(row).Languages)) != 0)
+                {
                     found |= term;
+                    whole |= isWhole ? term : 0;
+                }
                 hasMore = rows.MoveNext();
             } while (hasMore && rows.Row == row);
             if (found != 0 && IsAdmitted(row))
-                yield return new(row, found);
+                yield return new(row, found, whole);
         }
 
         bool IsAdmitted(long row)
@@ -60,5 +64,5 @@ internal sealed class TermMatches(IndexReader index, IReadOnlyList<List<TermVari
     }
 
     /// <summary>Those of one term that count in the same languages.</summary>
-    private sealed record Variants(uint Term, int Languages, List<TermVariant> All);
+    private sealed record Variants(uint Term, int Languages, bool IsWhole, List<TermVariant> All);
 }

@@ -99,7 +99,7 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
     /// <param name="places">Of the topics so far, by their keys.</param>
     private void Collect(IEnumerable<TermMatch> rows, Dictionary<int, int> places)
     {
-        foreach (var (row, found) in rows)
+        foreach (var (row, found, whole) in rows)
         {
             var key = index.Slots.KeyOf(row);
             var isShown = _sight.Shows(key);
@@ -117,10 +117,12 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
             var terms = scope.InTitles && !isTitle ? found & _unwanted : found;
             topic.Terms |= terms;
             topic.InTitle |= isTitle ? terms : 0;
+            topic.WholeInTitle |= isTitle ? whole : 0;
+            topic.HasParts |= (terms & ~whole) != 0;
             if (isTitle && topic.LastMatch != None && _matches[topic.LastMatch].Row == post)
                 continue;
             if (terms != 0)
-                topic.LastMatch = _matches.Add(new(post, isTitle ? 0 : terms, topic.LastMatch));
+                topic.LastMatch = _matches.Add(new(post, isTitle ? 0 : terms, whole, topic.LastMatch));
         }
 
         int Add(long row, bool isDuplicate) => _topics.Add(new(row, isDuplicate) { LastMatch = None });
@@ -152,11 +154,21 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
 
     private int ScoreOf(Topic topic)
     {
+        var score = SumOf(topic, withParts: false);
+        if (topic.HasParts)
+            score += TopicScore.ShareOfPart(_weights.Length) * (SumOf(topic, withParts: true) - score);
+        return (int)Math.Round(score * Scale);
+    }
+
+    /// <param name="withParts">Parts of words count like whole words. Otherwise they do not count.</param>
+    private double SumOf(Topic topic, bool withParts)
+    {
         Span<int> replies = stackalloc int[_weights.Length];
         var inFirstPost = 0u;
         for (var i = topic.LastMatch; i != None; i = _matches[i].Previous)
         {
-            var (row, terms, _) = _matches[i];
+            var (row, found, whole, _) = _matches[i];
+            var terms = withParts ? found : found & whole;
             if (IndexRow.KindOf(row) == RowKind.First)
                 inFirstPost |= terms;
             else
@@ -164,13 +176,14 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
                     replies[BitOperations.TrailingZeroCount(terms)]++;
         }
         var (score, titleLength) = (0.0, topic.InTitle == 0 ? 0 : _unfiltered.TopicOf(IdOf(topic))?.Title.Length ?? 0);
+        var inTitle = withParts ? topic.InTitle : topic.WholeInTitle;
         for (var terms = topic.Terms & _wanted; terms != 0; terms &= terms - 1)
         {
             var term = BitOperations.TrailingZeroCount(terms);
-            var title = (topic.InTitle & (1u << term)) != 0 ? titleLength : (int?)null;
+            var title = (inTitle & (1u << term)) != 0 ? titleLength : (int?)null;
             score += _weights[term] * TopicScore.ShareOf(title, (inFirstPost & (1u << term)) != 0, replies[term]);
         }
-        return (int)Math.Round(score * Scale);
+        return score;
     }
 
     /// <summary>The posts that the search finds in a topic. The first one has the terms of the title too.</summary>
@@ -178,7 +191,7 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
     {
         for (var i = topic.LastMatch; i != None; i = _matches[i].Previous)
         {
-            var (row, terms, _) = _matches[i];
+            var (row, terms, _, _) = _matches[i];
             terms |= IndexRow.KindOf(row) == RowKind.First ? topic.InTitle : 0;
             if (query.MatchesSome || terms == _wanted)
                 yield return (row, terms);
@@ -213,8 +226,9 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
     }
 
     /// <param name="Terms">Those in the text of the post.</param>
+    /// <param name="Whole">Of these, the ones with a bit here are whole words.</param>
     /// <param name="Previous">The place of the match before it in its topic.</param>
-    private readonly record struct Match(long Row, uint Terms, int Previous);
+    private readonly record struct Match(long Row, uint Terms, uint Whole, int Previous);
 
     /// <param name="Row">Any of its rows.</param>
     private record struct Topic(long Row, bool IsDuplicate)
@@ -222,6 +236,10 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
         public uint Terms { get; set; }
 
         public uint InTitle { get; set; }
+
+        public uint WholeInTitle { get; set; }
+
+        public bool HasParts { get; set; }
 
         public int LastMatch { get; set; }
     }

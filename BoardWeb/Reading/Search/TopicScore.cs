@@ -21,6 +21,16 @@ internal static class TopicScore
     /// <summary>In a title of so many characters, a word has one and a half times <see cref="LongTitle"/>.</summary>
     private const double ShortTitle = 20;
 
+    /// <summary>What a part counts, against the whole word. A compound of two words of a search beats one of these words.</summary>
+    private const double Part = 0.6;
+
+    /// <summary>The same in a search for one word. Then the whole word in a single reply beats any parts.</summary>
+    private const double PartOfOnlyWord = 0.18;
+
+    /// <summary>The part of its <see cref="ShareOf"/> that a word keeps where it is not found whole.</summary>
+    /// <param name="terms">The number of words in the search.</param>
+    public static double ShareOfPart(int terms) => terms == 1 ? PartOfOnlyWord : Part;
+
     /// <summary>Above 0, and higher for rarer words.</summary>
     /// <param name="matching">The number of topics with the word.</param>
     /// <param name="all">The number of all topics.</param>

@@ -26,13 +26,16 @@ internal sealed class Typos(IndexReader index, SearchScope scope, HashSet<long> 
     {
         if (term is not { Forms: { } forms, Words: [{ Length: >= MinLength } word] } || !SearchVocabulary.Lists(word))
             return term;
-        if (word.Any(char.IsSurrogate) || TopicsWith(term, limit: 1) > 0)
+        if (word.Any(char.IsSurrogate) || IsFound(term))
             return term;
         var stems = forms.Stems.Keys.Where(stem => stem != word && stem.Length > MinLength && stem.Length + MaxEnding >= word.Length);
         var added = CommonestNear([word]) is [_, ..] nearest ? nearest : CommonestNear(stems);
         var others = added.Select(other => new SearchTerm([other], false, false) { Forms = forms.For(other) });
         return term with { Corrections = added, Alternatives = [.. term.Alternatives, .. others] };
     }
+
+    /// <summary>Most words are found whole, so their parts need not be looked up.</summary>
+    private bool IsFound(SearchTerm term) => TopicsWith(term with { Parts = null }, limit: 1) > 0 || TopicsWith(term, limit: 1) > 0;
 
     private List<string> CommonestNear(IEnumerable<string> words)
     {
@@ -51,7 +54,7 @@ internal sealed class Typos(IndexReader index, SearchScope scope, HashSet<long> 
     {
         var matches = new TermMatches(index, [IndexExpression.VariantsOf(term, index)], scope, null);
         var topics = new HashSet<Guid>();
-        foreach (var (row, _) in IndexPart.All.SelectMany(matches.In))
+        foreach (var (row, _, _) in IndexPart.All.SelectMany(matches.In))
         {
             var topic = index.Slots.TopicOf(row);
             if (topics.Contains(topic) || gone.Contains(IndexRow.PostOf(row)) || scope.TopicOf(topic) is null)
