@@ -34,14 +34,14 @@ public sealed class HiddenMatchTests(MariaDbStage mariaDb, MySqlStage mysql)
         var (left, right, typo) = ($"{_word}l", $"{_word}r", Random.Shared.GetString("bcdfghjkmpqvwxz", 12));
         await ann.ReplyAsync(open, $"{left} b{typo} ketten{part}");
         var spelled = await ann.ReplyAsync(other, $"{right} k{typo}");
-        // More compounds than one expression takes, and the words of which the visible compound is made.
+        // More compounds than one expression takes. Hidden posts also have the words of the visible compound.
         var compounds = string.Join(' ', Enumerable.Range(0, 100).Select(_ => Random.Shared.GetString("bcdfghjkmpqvwxz", 5) + part));
-        var secret = $"{_word} {_word}secret {right} v{typo} k{typo} x{typo} {part} {part}7 ketten {compounds}";
+        var secret = $"{_word} {_word}secret {right} v{typo} k{typo} x{typo} {part} {part}7 ketten";
         var before = await AnswersAsync();
         Assert.Contains(before, page => page.Contains($"\"added\":[\"b{typo}\",\"k{typo}\"]", StringComparison.Ordinal));
         Assert.Contains($"ketten{part}", before[^1], StringComparison.Ordinal);
 
-        await Task.WhenAll(Enumerable.Range(0, 11).Select(_ => mona.ReplyAsync(staff, secret)));
+        await Task.WhenAll(Enumerable.Range(0, 11).Select(_ => mona.ReplyAsync(staff, $"{secret} {compounds}")));
         await sam.ReplyAsync(open, secret);
         await mona.CallAsync($"PUT accounts/{sam.Id}/removal", new { });
         await mona.CallAsync($"PATCH topics/{(await mona.TopicAsync("general", $"{_word}secret")).Topic}", new { hidden = true });

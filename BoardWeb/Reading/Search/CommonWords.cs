@@ -65,14 +65,13 @@ internal sealed class CommonWords
         ["tr"] = "yüz",
     };
 
-    /// <summary><c>Telling</c> has folded words, and <c>All</c> those of <see cref="KeysOf"/>.</summary>
-    private static readonly (SearchLanguage Language, FrozenSet<string> Telling, FrozenSet<string> All)[] Lists =
+    private static readonly WordList[] Lists =
     [
         .. from language in SearchLanguage.All
         let telling = language.CommonWords.Split(' ', StringSplitOptions.RemoveEmptyEntries)
         let more = StopWordsOf(language.Code).Select(word => string.Join(' ', KeysIn(word)))
         let meaningful = KeysIn(Meaningful.GetValueOrDefault(language.Code, ""))
-        select (language, telling.ToFrozenSet(), telling.Concat(more).Except(meaningful).ToFrozenSet()),
+        select new WordList(language, telling.ToFrozenSet(), telling.Concat(more).ToFrozenSet(), meaningful.ToFrozenSet()),
     ];
 
     private readonly int _skipped;
@@ -107,8 +106,11 @@ internal sealed class CommonWords
     /// <summary>The words of a term as they are compared with the lists. Latin letters keep their accents: "thé" is not "the".</summary>
     public static IEnumerable<string> KeysOf(SearchTerm term) => KeysIn(term.Text);
 
-    public bool Contains(string word) =>
-        Lists.Any(list => (list.Language.HasOwnScript || (_skipped & list.Language.Bit) != 0) && list.All.Contains(word));
+    public bool Contains(string word)
+    {
+        var lists = Lists.Where(list => list.Language.HasOwnScript || (_skipped & list.Language.Bit) != 0).ToList();
+        return lists.Exists(list => list.All.Contains(word)) && !lists.Exists(list => list.Kept.Contains(word));
+    }
 
     /// <summary>Romanian is written with commas or with cedillas.</summary>
     private static IEnumerable<string> KeysIn(string text) =>
@@ -143,4 +145,8 @@ internal sealed class CommonWords
             "tr" => TurkishAnalyzer.DefaultStopSet,
             _ => throw new ArgumentException($"The language {language} has no list of common words.", nameof(language)),
         };
+
+    /// <param name="Telling">Folded. The other words are as <see cref="KeysOf"/> gives them.</param>
+    /// <param name="Kept">These help to tell the language, but are searched for.</param>
+    private sealed record WordList(SearchLanguage Language, FrozenSet<string> Telling, FrozenSet<string> All, FrozenSet<string> Kept);
 }
