@@ -63,6 +63,7 @@ public sealed class SearchPartTests : IDisposable
     [InlineData("cat", "This is the wrong category for it")]
     [InlineData("Ort", "Die Transportwege sind nicht da")]
     [InlineData("Karte", "Die Kartoffel ist nicht gar")]
+    [InlineData("Schule", "Das ist nicht zu entschuldigen")]
     [InlineData("Rad", "Das ist gerade nicht so")]
     [InlineData("Kettensäge", "Die Kette ist nicht neu")]
     [InlineData("2.4.1", "v12.4.1")]

@@ -63,8 +63,11 @@ internal sealed class Compounds
             var after = other.Length - before - length;
             var isLong = length >= LongPart && length == _word.Length;
             var hasOtherPart = before == 0 ? after >= MinPart : before >= (isLong ? MaxAffix : MinPart);
-            // Few letters are often there by chance: "Transportweg" has no "Ort", and "Kartoffel" no "Karte".
-            var isChance = length < _word.Length ? length == MinRoot && after > 0 : length == MinPart && before > 0 && after > MaxAffix;
+            // Letters are often there by chance: "Transportweg" has no "Ort", "Kartoffel" no "Karte", and "entschuldigen" no "Schule".
+            var isChance =
+                length < _word.Length
+                    ? after > 0 && (before > 0 || length == MinRoot)
+                    : length == MinPart && before > 0 && after > MaxAffix;
             if (hasOtherPart && !isChance)
                 languages |= isLong ? SearchLanguage.Any : _languages;
         }
