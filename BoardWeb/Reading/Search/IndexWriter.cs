@@ -81,7 +81,7 @@ internal sealed class IndexWriter(IndexReader index)
                 var tick = IndexRow.FirstAt(post.Id);
                 var taken = (last.Topic, last.Tick) == (post.Topic, tick) ? last.Slot : -1;
                 last = (post.Topic, tick, index.Slots.FreeFor(post.Id, post.Topic, taken));
-                place = Enter(post, body, last.Slot, rows);
+                place = Enter(post, MarkdownEscapes.Resolved(body), last.Slot, rows);
             }
             Statements.Run("REPLACE INTO known VALUES (?1, ?2, ?3)", post.Id, place, post.Digest());
         }
