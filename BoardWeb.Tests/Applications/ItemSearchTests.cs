@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Features.Rides;
 using Connect.BoardWeb.Reading.Search;
+using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
@@ -93,6 +94,13 @@ public sealed class ItemSearchTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Single((await browser.FollowAsync(".found > p > a")).QuerySelectorAll("#found-rides li"));
         await browser.FollowAsync(".found .title");
         Assert.Equal((HttpStatusCode.OK, $"/c/{channel.Slug}/rides/{ids[4]}"), (browser.Status, browser.Path));
+
+        // If the page ignores a dash for the posts, it does so for the rides and their link too.
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        await mona.CallAsync("POST channels/general/topics", new { title = word, body = "To Bonn" });
+        await ring.A.IndexAsync();
+        Assert.Equal(4, (await browser.GoAsync($"/search?q={word}+-bonn")).QuerySelectorAll("#found-rides li").Length);
+        Assert.Single((await browser.FollowAsync(".found > p > a")).QuerySelectorAll("#found-rides li"));
     }
 
     [Fact, Trait("Run", "all")]

@@ -108,6 +108,7 @@ public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
         Assert.Equal([topic], TopicsIn(await AskAsync("docker run --privileged fails")));
         Assert.Equal([topic], TopicsIn(await AskAsync("docker run --privileged fails", "order=newest")));
         Assert.Null((await PageAsync("dockyard999 -absent999")).QuerySelector("#dashes"));
+        Assert.Empty((await PageAsync("dockyard999 -detach")).QuerySelectorAll(".hits li, #dashes"));
         var page = await PageAsync("docker run -detach");
         Assert.Equal((1, "detach"), (page.QuerySelectorAll(".hits li").Length, page.QuerySelector("#dashes b")?.TextContent));
         Assert.Single((await _mona.Browser.FollowAsync("#search-order a:not([aria-current])")).QuerySelectorAll(".hits li"));
@@ -130,6 +131,12 @@ public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
         await _mona.ReplyAsync(whole, word);
         var part = await TopicAsync(compound, compound);
         Assert.Equal([whole, part], TopicsIn(await AskAsync(word)));
+
+        // Within a topic, the result is the post with the whole word.
+        var both = await TopicAsync("Both", $"See {compound}");
+        await _mona.ReplyAsync(both, $"Just {word}");
+        var found = (await AskAsync(word)).Single(item => (Guid)item!["topic"]! == both)!;
+        Assert.Equal($"Just <mark>{word}</mark>", (string?)found["excerpt"]);
     }
 
     [Fact]

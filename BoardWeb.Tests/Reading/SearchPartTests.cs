@@ -16,6 +16,7 @@ public sealed class SearchPartTests : IDisposable
     [InlineData("Versammlung", "Die [Mitgliederversammlung] ist am Montag")]
     [InlineData("Mitglieder Versammlungen", "[Mitgliederversammlung]")]
     [InlineData("Versammlung", "This is the [Mitgliederversammlung] that they have")]
+    [InlineData("Versammlung", "[Mitgliederversammlung]2026")]
     [InlineData("Säge", "[Kettensäge] am 3. Mai in der Halle")]
     [InlineData("Sägen", "Wer hat eine [Kettensäge] für mich?")]
     [InlineData("Säge", "Zwei [Kettensaegen]")]
@@ -70,6 +71,8 @@ public sealed class SearchPartTests : IDisposable
     [InlineData("2.4", "v2,4k")]
     [InlineData("v2", "Only 2 of them")]
     [InlineData("GTX1080", "GTX 970 or 1080")]
+    [InlineData("0x10", "Only 10 of them")]
+    [InlineData("10", "The flag 0x10")]
     [InlineData("77", "3f9a77c0de41")]
     [InlineData("修改密码", "我忘记了密码")]
     public async Task A_question_does_not_find_what_only_has_its_letters(string typed, string text)
@@ -78,6 +81,33 @@ public sealed class SearchPartTests : IDisposable
         Assert.Empty(await FindAsync(QuestionOf(typed)));
         Assert.DoesNotContain("<mark>", SearchExcerpt.OfPlainText(QuestionOf(typed), text), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("\"Friday Bring\"", "Friday. &#32;Bring", true)]
+    [InlineData("\"one two\"", "one\n&#9;two", true)]
+    [InlineData("\"my file\"", @"my\_file", true)]
+    [InlineData("2.4", @"Since v2\.4", true)]
+    [InlineData("wifi", @"Wi\-Fi", true)]
+    [InlineData("C#", @"In C\# too", true)]
+    [InlineData("32", "Friday. &#32;Bring", false)]
+    [InlineData("9", "one\n&#9;two", false)]
+    [InlineData("64", "Ask &#64;ann", false)]
+    [InlineData("32", @"Type \&#32; there", true)]
+    [InlineData("32", "Type `&#32;` there", true)]
+    [InlineData("nbsp", "```\na ` &nbsp;\n```", true)]
+    [InlineData("32", @"a \` &#32;b \`", false)]
+    public async Task Escapes_and_references_count_as_what_readers_see(string typed, string markdown, bool isFound)
+    {
+        Add(markdown);
+        Assert.Equal(isFound ? 1 : 0, (await FindAsync(QuestionOf(typed))).Count);
+        Assert.Equal(isFound, SearchExcerpt.Of(QuestionOf(typed), markdown).Contains("<mark>", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("ユーザー名", 1)]
+    [InlineData("ユーザー名とパスワードを忘れたときはどうすればいいですか", 0)]
+    public void A_Japanese_sentence_has_no_other_spellings(string typed, int spellings) =>
+        Assert.Equal(spellings, Assert.Single(QuestionOf(typed).Wanted).Alternatives.Count);
 
     [Fact]
     public async Task A_part_excludes_nothing()
@@ -113,6 +143,9 @@ public sealed class SearchPartTests : IDisposable
     [InlineData("problème de son sur le portable", "probleme son portable")]
     [InlineData("un problème de son", "probleme son")]
     [InlineData("el estado del pedido", "estado pedido")]
+    [InlineData("o que é um proxy", "proxy")]
+    [InlineData("myslím že to je proxy ale jak", "myslim proxy")]
+    [InlineData("sauna on myös kuuma mutta ei", "sauna kuuma")]
     [InlineData("thé vert", "the vert")]
     [InlineData("le maïs de la ferme en été", "mais ferme ete")]
     [InlineData("Wo ist der Weg, und ist er schön?", "weg schon")]

@@ -68,6 +68,7 @@ public sealed class SearchWordTests : IDisposable
 
     [Theory]
     [InlineData("Is the plane late", "en")]
+    [InlineData("I am in trouble", "en")]
     [InlineData("Die Häuser sind alt, und das ist gut", "de")]
     [InlineData("Les chevaux sont dans le pré", "fr")]
     [InlineData("OK", "unknown")]

@@ -166,7 +166,7 @@ public sealed class SearchModel(
         var asksForTopics = HasOrders || order == RankedSearch.Best || choosesTopics;
         IsRanked = asksForTopics && Topic is null && hasPosts && order != RankedSearch.Newest && before is null;
         if (hasPosts)
-            await FindPostsAsync(query, scope, before, RankCursor.Of(after), cancel);
+            query = await FindPostsAsync(query, scope, before, RankCursor.Of(after), cancel);
         if (after is null)
             Others = await items.FindAsync(query, scope, (kind, before, BoardSearch.PageSize), User, cancel);
         if (HasOrders && after is null && before is null)
@@ -186,22 +186,31 @@ public sealed class SearchModel(
         return text.Length <= MaxTitle ? text : text[..(char.IsLowSurrogate(text[MaxTitle]) ? MaxTitle - 1 : MaxTitle)];
     }
 
-    private async Task FindPostsAsync(SearchQuery query, SearchScope scope, Guid? before, RankCursor? after, CancellationToken cancel)
+    /// <returns>The query for the rest of the page. It has no dashes if the page <see cref="IgnoresDashes"/>.</returns>
+    private async Task<SearchQuery> FindPostsAsync(
+        SearchQuery query,
+        SearchScope scope,
+        Guid? before,
+        RankCursor? after,
+        CancellationToken cancel
+    )
     {
         Result = await FindAsync(query);
         var mayBeCommand = Result is { Fault: null, Query.Unwanted.Count: > 0 } && Result.Hits.All(hit => hit.Missing != 0);
         if (mayBeCommand && before is null && after is null && search.Parse(query.TextWithoutDashes, query.Filters).Query is { } literal)
         {
             var other = await FindAsync(literal);
-            IgnoresDashes = Result.Hits.Count == 0 && other.Hits.Count > 0;
-            if (IgnoresDashes || other.Hits.Any(hit => hit.Missing == 0))
+            var hasAll = other.Hits.Any(hit => hit.Missing == 0);
+            IgnoresDashes = hasAll && Result.Hits.Count == 0;
+            if (hasAll)
                 Excluded = string.Join(", ", Result.Query.Unwanted.Select(term => term.Text));
             if (IgnoresDashes)
-                Result = other;
+                (Result, query) = (other, literal);
         }
         List<Guid> found = [.. Result.Hits.Select(hit => hit.Post.Topic).Distinct()];
         Replies = await ranked.RepliesAsync(found, cancel);
         Solved = [.. (await ranked.AnswersAsync(found, cancel)).Keys];
+        return query;
 
         Task<SearchResult> FindAsync(SearchQuery typed)
         {

@@ -39,6 +39,12 @@ internal sealed class CommonWords
 
     private const string Spanish = "dónde cómo cuál cuándo quién";
 
+    private const string Portuguese = "é";
+
+    private const string Czech = "že";
+
+    private const string Finnish = "myös mitä";
+
     private const string Polish =
         "a oraz lub gdzie kiedy dlaczego ktory ktora ktore ten ta te sa byl mi mnie moj moja przy bez ktos mozna "
         + "się że już który która które są był mój ktoś można";
@@ -123,13 +129,13 @@ internal sealed class CommonWords
         language switch
         {
             "ar" => ArabicAnalyzer.DefaultStopSet,
-            "cs" => CzechAnalyzer.DefaultStopSet,
+            "cs" => CzechAnalyzer.DefaultStopSet.Concat(Czech.Split(' ')),
             "da" => DanishAnalyzer.DefaultStopSet,
             "de" => GermanAnalyzer.DefaultStopSet.Concat(German.Split(' ')),
             "el" => GreekAnalyzer.DefaultStopSet,
             "en" => EnglishAnalyzer.DefaultStopSet.Concat(English.Split(' ')),
             "es" => SpanishAnalyzer.DefaultStopSet.Concat(Spanish.Split(' ')),
-            "fi" => FinnishAnalyzer.DefaultStopSet,
+            "fi" => FinnishAnalyzer.DefaultStopSet.Concat(Finnish.Split(' ')),
             "fr" => FrenchAnalyzer.DefaultStopSet.Concat(French.Split(' ')),
             "hi" => HindiAnalyzer.DefaultStopSet,
             "hu" => HungarianAnalyzer.DefaultStopSet,
@@ -138,7 +144,7 @@ internal sealed class CommonWords
             "nl" => DutchAnalyzer.DefaultStopSet,
             "no" => NorwegianAnalyzer.DefaultStopSet,
             "pl" => Polish.Split(' '),
-            "pt" => PortugueseAnalyzer.DefaultStopSet,
+            "pt" => PortugueseAnalyzer.DefaultStopSet.Concat(Portuguese.Split(' ')),
             "ro" => RomanianAnalyzer.DefaultStopSet,
             "ru" => RussianAnalyzer.DefaultStopSet,
             "sv" => SwedishAnalyzer.DefaultStopSet,

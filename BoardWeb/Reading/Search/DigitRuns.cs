@@ -8,6 +8,9 @@ internal static class DigitRuns
 
     private const string HexPrefix = "0x";
 
+    /// <summary>A shorter hexadecimal number keeps its prefix: "0x10" is not "10".</summary>
+    private const int MinHexDigits = 4;
+
     /// <summary>Stands between the runs of different names, so that no phrase reaches from one into the next.</summary>
     private static readonly SearchWord Gap = new("", 0, 0);
 
@@ -59,8 +62,8 @@ internal static class DigitRuns
     /// <summary>One for the whole word if it is not split. A hexadecimal number only loses its prefix.</summary>
     private static List<Range> RunsOf(string word)
     {
-        if (word.Length > HexPrefix.Length && word.StartsWith(HexPrefix, StringComparison.Ordinal))
-            return [HexPrefix.Length..];
+        if (word.StartsWith(HexPrefix, StringComparison.Ordinal))
+            return word.Length < HexPrefix.Length + MinHexDigits ? [Range.All] : [HexPrefix.Length..];
         var runs = new List<Range>();
         for (int from = 0, at = 1; at <= word.Length; at++)
         {

@@ -28,7 +28,11 @@ internal static class IndexExpression
         if (term.Parts is { } parts)
         {
             foreach (var (compound, languages, use) in parts.Compounds.SelectMany(vocabulary.CompoundsOf))
+            {
                 variants.Add(new(Phrase([compound]), languages, use.Parts, InPieces: false, IsWhole: false));
+                if (use.IsPiece)
+                    variants.Add(new(Phrase([compound], IndexedPieces.OfRun), languages, use.Parts, InPieces: true, IsWhole: false));
+            }
             foreach (var (phrases, languages) in parts.Splits)
                 if (vocabulary.UseOf(phrases.SelectMany(phrase => phrase)) is var use && (use.Languages & languages) != 0)
                     variants.Add(new(AllOf(phrases), languages, use.Parts, InPieces: true, IsWhole: false));

@@ -109,7 +109,7 @@ public static class SearchExcerpt
     )
     {
         foreach (var compounds in parts.Compounds)
-        foreach (var word in words)
+        foreach (var word in words.Concat(pieces.Runs))
             if ((compounds.LanguagesOf(word.Text) & languages) != 0)
                 yield return (word.Start, word.End);
         foreach (var split in parts.Splits.Where(split => (split.Languages & languages) != 0))

@@ -78,7 +78,7 @@ public sealed record SearchLanguage(
         ),
         new(
             "en",
-            "the and is of to that it you for this with are was not have but be they what in on my i we he she at as an or if so do can",
+            "the and is of to that it you for this with are was not have but be they what in on my i we he she at as an or if so do can am",
             Latin,
             English
         ),

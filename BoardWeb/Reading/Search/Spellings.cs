@@ -12,14 +12,15 @@ internal static partial class Spellings
     public static IEnumerable<string> Of(string typed)
     {
         var word = typed.ToLowerInvariant();
+        var isSentence = word.Length > TermParts.MaxSplitLetters; // each of its many terms would get the other spellings
         string[] all =
         [
             Hyphen().Replace(word, ""),
             word is ['e', not '-', _, _, _, ..] ? word.Insert(1, "-") : word,
             Umlaut().Replace(word, "$0e"), // the dots are removed later, as all accents are
             word.Length >= MinLengthWithUmlaut ? UmlautE().Replace(word, "") : word,
-            LongVowel().Replace(word, ""),
-            WithoutLongVowel().Replace(word, "ー"),
+            isSentence ? word : LongVowel().Replace(word, ""),
+            isSentence ? word : WithoutLongVowel().Replace(word, "ー"),
         ];
         return all.Where(other => other != word);
     }

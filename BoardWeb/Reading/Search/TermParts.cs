@@ -16,7 +16,7 @@ internal sealed record TermParts(IReadOnlyList<Compounds> Compounds, IReadOnlyLi
     private const int MinHalf = 4;
 
     /// <summary>In scripts without spaces, longer terms are sentences. Each place to split one needs its own query.</summary>
-    private const int MaxSplitLetters = 12;
+    public const int MaxSplitLetters = 12;
 
     /// <summary>The letters that can join the halves of a compound.</summary>
     private static readonly string[] Joints = ["", "s", "n", "e", "en", "es"];

@@ -187,14 +187,15 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
     }
 
     /// <summary>The posts that the search finds in a topic. The first one has the terms of the title too.</summary>
-    private IEnumerable<(long Row, uint Terms)> PostsOf(Topic topic)
+    private IEnumerable<(long Row, uint Terms, uint Whole)> PostsOf(Topic topic)
     {
         for (var i = topic.LastMatch; i != None; i = _matches[i].Previous)
         {
-            var (row, terms, _, _) = _matches[i];
-            terms |= IndexRow.KindOf(row) == RowKind.First ? topic.InTitle : 0;
+            var (row, terms, whole, _) = _matches[i];
+            if (IndexRow.KindOf(row) == RowKind.First)
+                (terms, whole) = (terms | topic.InTitle, whole | topic.WholeInTitle);
             if (query.MatchesSome || terms == _wanted)
-                yield return (row, terms);
+                yield return (row, terms, whole & terms);
         }
     }
 
@@ -207,14 +208,19 @@ internal sealed class TopicRanking(IndexReader index, SearchQuery query, SearchS
         return new(IdOf(topic), score, _wanted & ~topic.Terms, posts.Count, best, rest == 0 ? null : WithMost(posts, rest));
     }
 
-    /// <summary>The post in which these terms have most weight. Of equal ones, the first post wins, and then the newest.</summary>
-    private IndexEntry WithMost(List<(long Row, uint Terms)> posts, uint terms)
+    /// <summary>The post with most weight of these terms. Of equal ones, whole words win, then the first post, then the newest.</summary>
+    private IndexEntry WithMost(List<(long Row, uint Terms, uint Whole)> posts, uint terms)
     {
         var most = posts.Max(PlaceOf);
         return posts.Where(post => PlaceOf(post) == most).Select(post => index.EntryOf(post.Row)).MaxBy(post => post.Id);
 
-        (double, bool, long) PlaceOf((long Row, uint Terms) post) =>
-            (WeightOf(post.Terms & terms), IndexRow.KindOf(post.Row) == RowKind.First, IndexRow.TickOf(post.Row));
+        (double, double, bool, long) PlaceOf((long Row, uint Terms, uint Whole) post) =>
+            (
+                WeightOf(post.Terms & terms),
+                WeightOf(post.Whole & terms),
+                IndexRow.KindOf(post.Row) == RowKind.First,
+                IndexRow.TickOf(post.Row)
+            );
     }
 
     private double WeightOf(uint terms)
