@@ -71,13 +71,14 @@ public sealed record SearchLanguage(
         ),
         new(
             "de",
-            "der die das und ist nicht ich ein eine mit auf fur von zu den sie es auch wir im dem in sind war hat wie aber bei noch so man",
+            "der die das und ist nicht ich ein eine mit auf fur von zu den sie es auch wir im dem in sind war hat wie aber bei noch so man "
+                + "am an",
             Latin,
             s => new GermanLightStemFilter(s)
         ),
         new(
             "en",
-            "the and is of to that it you for this with are was not have but be they what in on my i we he she at as an or if so do can",
+            "the and is of to that it you for this with are was not have but be they what in on my i we he she at as an or if so do can am",
             Latin,
             English
         ),
