@@ -22,6 +22,7 @@ using Connect.RingDaemon.LoadBalancing.Elb;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Replication.Acknowledgement;
+using Connect.RingDaemon.Replication.Logs;
 using Connect.RingDaemon.Ring;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -327,6 +328,8 @@ public static class DaemonHost
                 p.GetRequiredService<UpgradeLock>().Journal.Version is not null
                 && p.GetRequiredService<IMembership>().Current.SchemaStep <= BoardSchema.Floor,
         });
+        var dataFolder = settings.Database.DataFolder is { } data ? settings.Resolve(data) : null;
+        services.AddSingleton(new InsertionReader(dataFolder, settings.Database.Schema, LateRows.Tables)).AddSingleton<ErasurePasses>();
         services.AddHostedService<ErasureWatch>();
         services.AddSingleton<ILatestRevisions>(_ => new LatestRevisions(
             new(own, accounts.Daemon, settings.Database.Schema, settings.Database.ServerTls(), maxThreads: 2, driverSeconds: 2)

@@ -76,10 +76,7 @@ public static partial class CoreTables
         Export = new("document") { Where = $"x.collection NOT LIKE 'tokens:%' AND COALESCE(LENGTH(x.body), 0) <= {MaxBody}" },
         Erasure =
         [
-            new(Erasure.Document, "id", ("body", "NULL"))
-            {
-                Through = "SELECT d.id FROM document e JOIN document d USING (collection, doc_key) WHERE e.id IN @subjects",
-            },
+            new(Erasure.Document, "id", ("body", "NULL")) { Through = ErasureSql.RevisionsOfDocuments },
             .. Erasure.OfCopies(
                 Erasure.Wherever(
                     Erasure.File,

@@ -31,18 +31,18 @@ public static partial class CoreTables
         [
             new(Erasure.Account, "id", DecisionValue(Erasure.Account), ("reason", "''"))
             {
-                Through = "SELECT d.id FROM account a JOIN decision d ON d.subject_id = a.id WHERE a.id IN @subjects",
+                Through = new("a.id", "d.id", "account a JOIN decision d ON d.subject_id = a.id"),
             },
             new(Erasure.Title, "id", DecisionValue(Erasure.Title))
             {
-                Through = """
-                    SELECT d.id FROM decision e JOIN decision d USING (subject_id, property)
-                    WHERE e.id IN @subjects AND e.property = 'title' AND d.id < e.id
-                    """,
+                Through = ErasureSql.DecisionsBeforeTitles with
+                {
+                    From = "decision e JOIN decision d ON d.subject_id = e.subject_id AND d.property = e.property",
+                },
             },
             .. Erasure.OfCopies(
                 new(Erasure.Post, "subject_id", DecisionReason, DecisionValue(Erasure.Post)),
-                new(Erasure.Post, "subject_id", DecisionReason) { Through = "SELECT r.id FROM report r WHERE r.post_id IN @subjects" },
+                new(Erasure.Post, "subject_id", DecisionReason) { Through = new("r.post_id", "r.id", "report r") },
                 new(Erasure.Post, "subject_id", DecisionReason, DecisionValue(Erasure.Post))
                 {
                     Through = ErasureSql.TopicsOfFirstPosts,
@@ -53,7 +53,7 @@ public static partial class CoreTables
                 Erasure.Wherever(Erasure.File, ErasureSql.NamesErasedPicture, DecisionValue(Erasure.File)),
                 new(Erasure.Title, "id", DecisionReason) { Through = ErasureSql.DecisionsBeforeTitles },
                 new(Erasure.Account, "id", DecisionReason) { Through = ErasureSql.DecisionsToldToAccounts },
-                new(Erasure.Account, "subject_id", DecisionReason) { Through = "SELECT f.id FROM file f WHERE f.author_id IN @subjects" },
+                new(Erasure.Account, "subject_id", DecisionReason) { Through = new("f.author_id", "f.id", "file f") },
                 Erasure.Wherever(Erasure.Account, ErasureSql.NamesClosedAccount, DecisionReason),
                 Erasure.Wherever(Erasure.Account, ErasureSql.CameWithBanOfClosedAccount, DecisionReason),
                 Erasure.Wherever(Erasure.Account, ErasureSql.IsOwnTitleOfClosedAccount, DecisionReason)
@@ -100,12 +100,9 @@ public static partial class CoreTables
         Export = new("topic")
         {
             // A topic that was split off has the author of its first post. But a moderator wrote its title, which can be private.
-            WhereOwn = "NOT EXISTS (SELECT 1 FROM decision g WHERE g.subject_id = x.id AND g.property = 'split-from')",
+            WhereOwn = "NOT " + ErasureSql.Exists("decision g WHERE g.subject_id = x.id AND g.property = 'split-from'"),
         },
-        Erasure =
-        [
-            new(Erasure.Title, "id") { Through = "SELECT e.subject_id FROM decision e WHERE e.id IN @subjects AND e.property = 'title'" },
-        ],
+        Erasure = [new(Erasure.Title, "id") { Through = new("e.id", "e.subject_id", "decision e", "e.property = 'title'") }],
         Move = Move.Stays,
         Followed = [],
         Grants = Table.Never,
@@ -186,9 +183,9 @@ public static partial class CoreTables
         {
             OmitsErased = true,
             // Somebody who sets the status of an idea must not learn who has voted for it.
-            WhereOwn = """
-                NOT (x.kind = 'decision' AND EXISTS (SELECT 1 FROM decision g WHERE g.id = x.text_id AND g.property = 'idea-status')
-                  AND NOT EXISTS (SELECT 1 FROM topic t WHERE t.id = x.topic_id AND t.author_id = x.account_id))
+            WhereOwn = $"""
+                NOT (x.kind = 'decision' AND {ErasureSql.Exists("decision g WHERE g.id = x.text_id AND g.property = 'idea-status'")}
+                  AND NOT {ErasureSql.Exists("topic t WHERE t.id = x.topic_id AND t.author_id = x.account_id")})
                 """,
         },
         Erasure =

@@ -29,10 +29,12 @@ public static partial class CoreTables
         [
             new(Erasure.Title, "id")
             {
-                Through = """
-                    SELECT t.id FROM decision e JOIN topic_tag t ON t.topic_id = e.subject_id
-                    WHERE e.id IN @subjects AND e.property = 'title' AND t.id < e.id
-                    """,
+                Through = new(
+                    "e.id",
+                    "t.id",
+                    "decision e JOIN topic_tag t ON t.topic_id = e.subject_id",
+                    "e.property = 'title' AND t.id < e.id"
+                ),
             },
         ],
         Move = Move.Stays,

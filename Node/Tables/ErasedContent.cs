@@ -1,7 +1,9 @@
+using static Connect.Node.Tables.ErasureSql;
+
 namespace Connect.Node.Tables;
 
 /// <summary>SQL that reads the rows <c>x</c> of a table as they are after the daemon's work. So readers hide what is erased as soon as
-/// the decision arrives.</summary>
+/// the decision arrives. Conditions look up each row, so their cost does not grow with the number of erasures.</summary>
 public static class ErasedContent
 {
     /// <summary>A condition: the rule applies to the row.</summary>
@@ -9,11 +11,11 @@ public static class ErasedContent
     {
         if (rule is { Scans: true, Through: null })
             return rule.Where!;
-        var isErased = rule.Through is null
-            ? $"EXISTS ({Subjects(rule)} AND g.subject_id = x.{rule.Column})"
-            : $"x.{rule.Column} IN ({Through(rule)})";
+        var isErased = rule.Through is { } join
+            ? Exists($"{join.FromKey ?? join.From} WHERE {join.Key} = x.{rule.Column} AND {join.Where} AND {IsErased(rule, join.Subject)}")
+            : IsErased(rule, $"x.{rule.Column}");
         if (rule is { Of: Erasure.Post, Through: null })
-            isErased += $" OR EXISTS (SELECT 1 FROM post_revision g WHERE g.post_id = x.{rule.Column} AND g.kind = 'erase')";
+            isErased += " OR " + Exists($"post_revision g FORCE INDEX (by_post) WHERE g.post_id = x.{rule.Column} AND g.kind = 'erase'");
         return $"{rule.Where ?? "TRUE"} AND ({isErased})";
     }
 
@@ -35,15 +37,19 @@ public static class ErasedContent
     public static string ValueOf(Table table, string column, string id) =>
         $"(SELECT {Value(table, column)} FROM {table} x WHERE x.id = {id})";
 
-    /// <summary><see cref="Erasure.Through"/> for all erased subjects.</summary>
-    public static string Through(Erasure rule) => rule.Through!.Replace("@subjects", $"({Subjects(rule)})", StringComparison.Ordinal);
+    /// <summary>A query for the keys of <see cref="Erasure.Through"/> of all erased subjects. It reads the whole join.</summary>
+    public static string Through(Erasure rule) =>
+        rule.Through is { } join
+            ? $"SELECT {join.Key} AS {rule.Column} FROM {join.From} WHERE {join.Where} AND {IsErased(rule, join.Subject)}"
+            : throw new ArgumentException("The rows of this rule name their subject.", nameof(rule));
+
+    /// <summary>A condition: the rule would change the row if its subject were erased.</summary>
+    public static string HasContent(Erasure rule) => $"{rule.Where ?? "TRUE"} AND ({string.Join(" OR ", rule.Leaves.Select(IsLeft))})";
 
     /// <summary>A condition: the column still has content. It compares bytes, because a text of spaces equals the empty one.</summary>
-    public static string IsLeft((string Column, string Value) leaf) =>
+    private static string IsLeft((string Column, string Value) leaf) =>
         $"(CAST(x.{leaf.Column} AS BINARY) <=> CAST({leaf.Value} AS BINARY)) = 0";
 
     /// <summary>Rules without <see cref="Erasure.Needs"/> ignore the kind of a decision.</summary>
-    private static string Subjects(Erasure rule) =>
-        $"SELECT g.subject_id FROM decision g WHERE g.property = '{Erasure.Property}'"
-        + (rule.Needs is not null ? $" AND g.value = '{rule.Of}'" : "");
+    private static string IsErased(Erasure rule, string subject) => ErasureSql.IsErased(rule.Needs is null ? null : rule.Of, subject);
 }

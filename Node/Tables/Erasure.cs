@@ -4,7 +4,7 @@ namespace Connect.Node.Tables;
 
 /// <summary>Content that leaves the rows of a table when a decision erases a subject (docs/adr/0024).</summary>
 /// <param name="Of">The kind of subject, which is the value of the decision: one of the constants of this type.</param>
-/// <param name="Column">An indexed column with the id of the subject, or with a result of <see cref="Through"/>.</param>
+/// <param name="Column">An indexed column with the id of the subject, or with a key of <see cref="Through"/>.</param>
 /// <param name="Leaves">The columns with content, each with the SQL expression that replaces it in the row <c>x</c>. By default those
 /// that hold words or copies.</param>
 /// <remarks>Nodes get rows in any order and must end with equal ones. So no rule may depend on a value that another one replaces, and
@@ -44,9 +44,8 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
     public const string AccountClosed = "account closed",
         UnusedFile = "no longer used";
 
-    /// <summary>If rows do not name their subject: a query for the values of <see cref="Column"/> that belong to
-    /// <c>@subjects</c>.</summary>
-    public string? Through { get; init; }
+    /// <summary>Null if the rows name their subject.</summary>
+    public ErasureJoin? Through { get; init; }
 
     /// <summary>A further SQL condition for the rows <c>x</c>.</summary>
     public string? Where { get; init; }

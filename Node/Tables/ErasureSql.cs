@@ -1,6 +1,6 @@
 namespace Connect.Node.Tables;
 
-/// <summary>How the rules in <see cref="CoreTables"/> find copies in rows that do not name the erased subject. A query is an
+/// <summary>How the rules in <see cref="CoreTables"/> find copies in rows that do not name the erased subject. A join is an
 /// <see cref="Erasure.Through"/>, and a condition is about the row <c>x</c>.</summary>
 public static class ErasureSql
 {
@@ -18,22 +18,40 @@ public static class ErasureSql
 
     public const string MayBeOfMove = $"x.property IN ({OfOldTopic}, {OfNewTopic})";
 
-    public const string DecisionsBeforeTitles = """
-        SELECT d.id FROM decision e JOIN decision d USING (subject_id) WHERE e.id IN @subjects AND e.property = 'title' AND d.id < e.id
-        """;
+    public static ErasureJoin DecisionsBeforeTitles =>
+        new("e.id", "d.id", "decision e JOIN decision d ON d.subject_id = e.subject_id", "e.property = 'title' AND d.id < e.id");
 
     /// <summary>What moderators decided about somebody's posts and topics. Its notification finds it, because authors have no index. A
     /// move is about the posts of others too.</summary>
-    public const string DecisionsToldToAccounts = """
-        SELECT d.id FROM mention m JOIN decision d ON d.id = m.text_id AND d.subject_id IN (m.post_id, m.topic_id)
-        WHERE m.account_id IN @subjects AND m.kind = 'decision' AND d.property <> 'posts-moved'
-        """;
+    public static ErasureJoin DecisionsToldToAccounts =>
+        new(
+            "m.account_id",
+            "d.id",
+            "mention m JOIN decision d ON d.id = m.text_id AND d.subject_id IN (m.post_id, m.topic_id)",
+            "m.kind = 'decision' AND d.property <> 'posts-moved'"
+        );
 
-    public const string RevisionsToldToAccounts = """
-        SELECT r.id FROM mention m JOIN decision d ON d.id = m.text_id AND d.property = 'post'
-          JOIN post_revision r ON r.post_id = m.post_id AND r.kind = d.value AND r.author_id = d.author_id
-        WHERE m.account_id IN @subjects AND m.kind = 'decision'
-        """;
+    public static ErasureJoin RevisionsToldToAccounts =>
+        new(
+            "m.account_id",
+            "r.id",
+            """
+            mention m JOIN decision d ON d.id = m.text_id AND d.property = 'post'
+              JOIN post_revision r ON r.post_id = m.post_id AND r.kind = d.value AND r.author_id = d.author_id
+            """,
+            "m.kind = 'decision'"
+        );
+
+    /// <summary>A document can have many revisions, so a search by key begins with the few erasures of documents.</summary>
+    public static ErasureJoin RevisionsOfDocuments =>
+        new("e.id", "d.id", "document e JOIN document d", "d.collection = e.collection AND d.doc_key = e.doc_key")
+        {
+            FromKey = $"""
+                document d STRAIGHT_JOIN decision k FORCE INDEX (by_value)
+                  ON k.property = '{Erasure.Property}' AND k.value = '{Erasure.Document}'
+                STRAIGHT_JOIN document e ON e.id = k.subject_id
+                """,
+        };
 
     /// <summary>It erases the copy in a report or an invited address. The log and exports have neither, and leave it out.</summary>
     public const string EndsInternalText =
@@ -52,22 +70,31 @@ public static class ErasureSql
     public const string EndOfSeat = ":closed";
 
     /// <summary>The review of a first post is a decision on its topic.</summary>
-    public static string TopicsOfFirstPosts =>
-        $"""
-            SELECT t.id FROM post p JOIN topic t ON t.id = p.topic_id AND t.author_id = p.author_id
-            WHERE p.id IN @subjects AND {AreWithin(OneWrite, "p.id", "t.id")}
-            """;
+    public static ErasureJoin TopicsOfFirstPosts =>
+        new("p.id", "t.id", "post p JOIN topic t ON t.id = p.topic_id AND t.author_id = p.author_id", AreWithin(OneWrite, "p.id", "t.id"));
 
-    /// <summary>The entries of the log that repeat the reason for moving a post.</summary>
-    public static string MovesOfPosts =>
-        $"""
-            SELECT d.id FROM post p JOIN post_revision r ON r.post_id = p.id AND r.kind IN ('move', 'delete')
-              JOIN decision d ON d.subject_id = p.topic_id AND d.author_id = r.author_id
-            WHERE p.id IN @subjects AND LENGTH(r.body) >= 0 AND {AreWithin(OneMove, "d.id", "r.id")}
+    /// <summary>The entries of the log that repeat the reason for moving a post. A search by key reads the revisions of that time, and
+    /// not the posts of the topic.</summary>
+    public static ErasureJoin MovesOfPosts =>
+        new(
+            "p.id",
+            "d.id",
+            "post p JOIN post_revision r JOIN decision d",
+            $"""
+            r.post_id = p.id AND r.kind IN ('move', 'delete') AND d.subject_id = p.topic_id AND d.author_id = r.author_id
+              AND LENGTH(r.body) >= 0 AND {AreWithin(OneMove, "d.id", "r.id")}
               AND IF(r.kind = 'move', d.property IN ({OfNewTopic}) AND d.id < r.id, d.property IN ({OfOldTopic}) AND d.id > r.id
                 AND NOT EXISTS (SELECT 1 FROM decision b
                   WHERE b.subject_id = d.subject_id AND b.property = d.property AND b.node = d.node AND b.id > r.id AND b.id < d.id))
-            """;
+            """
+        )
+        {
+            FromKey = $"""
+                decision d STRAIGHT_JOIN post_revision r FORCE INDEX (PRIMARY)
+                  ON r.id >= {LowestId("d.id", -OneMove)} AND r.id < {LowestId("d.id", OneMove)}
+                STRAIGHT_JOIN post p
+                """,
+        };
 
     /// <summary>A change of the members of a group, or the entry about a merge for the account that remains.</summary>
     public static string NamesClosedAccount =>
@@ -162,17 +189,23 @@ public static class ErasureSql
             Exists($"document e FORCE INDEX (by_key) WHERE e.collection = {collection} AND e.doc_key = {stored} AND {condition}");
     }
 
-    private static string IsErased(string kind, string subject) =>
+    /// <param name="kind">Null for any.</param>
+    internal static string IsErased(string? kind, string subject) =>
         Exists(
-            $"decision g FORCE INDEX (by_subject) WHERE g.subject_id = {subject} "
-                + $"AND g.property = '{Erasure.Property}' AND g.value = '{kind}'"
+            $"decision g FORCE INDEX (by_subject) WHERE g.subject_id = {subject} AND g.property = '{Erasure.Property}'"
+                + (kind is null ? "" : $" AND g.value = '{kind}'")
         );
 
-    /// <summary>Not <c>EXISTS</c>: servers would make it a join, and could begin with the wrong table.</summary>
-    private static string Exists(string from) => $"(SELECT 1 FROM {from} LIMIT 1) IS NOT NULL";
+    /// <summary>Not <c>EXISTS</c>: servers would make it a join, and could begin with the wrong table or read all of it.</summary>
+    public static string Exists(string from) => $"((SELECT 1 FROM {from} LIMIT 1) IS NOT NULL)";
 
-    private static string AreWithin(long milliseconds, string id, string other) =>
-        $"ABS(CONV(HEX(LEFT({id}, 6)), 16, 10) - CONV(HEX(LEFT({other}, 6)), 16, 10)) < {milliseconds}";
+    private static string AreWithin(long milliseconds, string id, string other) => $"ABS({TimeOf(id)} - {TimeOf(other)}) < {milliseconds}";
+
+    private static string TimeOf(string id) => $"CONV(HEX(LEFT({id}, 6)), 16, 10)";
+
+    /// <summary>The lowest id of the time so many milliseconds after that of an id.</summary>
+    private static string LowestId(string id, long milliseconds) =>
+        $"RPAD(UNHEX(LPAD(HEX(GREATEST({TimeOf(id)} + {milliseconds}, 0)), 12, '0')), 16, 0x00)";
 
     private static string AsText(string value) => $"CONVERT({value} USING utf8mb4) COLLATE utf8mb4_bin";
 }

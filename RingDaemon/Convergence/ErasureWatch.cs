@@ -5,39 +5,40 @@ using Connect.RingDaemon.Replication;
 
 namespace Connect.RingDaemon.Convergence;
 
-/// <summary>Runs <see cref="TextErasure"/> when an erasure or a move arrives, and regularly for other rows that arrive late.
+/// <summary>Runs <see cref="ErasurePasses"/>: at once for new erasures, and regularly for other rows that arrive late.
 /// It runs also while the node does not serve.</summary>
-public sealed partial class ErasureWatch(TextErasure erasing, ServerActivity activity, TimeProvider time, ILogger<ErasureWatch> log)
+public sealed partial class ErasureWatch(ErasurePasses passes, ServerActivity activity, TimeProvider time, ILogger<ErasureWatch> log)
     : BackgroundService
 {
-    /// <summary>The time between two checks for new decisions. A check only reads an index. A quiet server gets none.</summary>
+    /// <summary>The time between two checks for new decisions. A check only reads the binary log. A quiet server gets none.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time between two runs without a new decision. Old rows can return meanwhile, but boards do not show them.</summary>
+    /// <summary>The time between two regular steps. Old rows can return meanwhile, but boards do not show them.</summary>
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(30);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (known, at, isDone) = (0L, time.GetTimestamp(), false);
+        long? regularAt = null;
+        var hasFailed = false;
         var wake = new WakeSignal();
         activity.Began += wake.Wake;
         try
         {
             while (true)
             {
-                await wake.WaitAsync(time.UntilTick(Look), time, stoppingToken);
+                if (hasFailed || !passes.HasMore)
+                    await wake.WaitAsync(time.UntilTick(Look), time, stoppingToken);
                 stoppingToken.ThrowIfCancellationRequested();
-                if (isDone && activity.IsQuiet && time.GetElapsedTime(at) < Again)
+                var isRegular = regularAt is not { } last || time.GetElapsedTime(last) >= Again;
+                if (!isRegular && !hasFailed && !passes.HasMore && activity.IsQuiet)
                     continue;
-                isDone = false;
+                hasFailed = true;
                 try
                 {
-                    var count = await erasing.CountAsync(stoppingToken);
-                    isDone = count == known && time.GetElapsedTime(at) < Again;
-                    if (isDone)
-                        continue;
-                    await erasing.RunAsync(stoppingToken);
-                    (known, at) = (count, time.GetTimestamp());
+                    await passes.StepAsync(isRegular, stoppingToken);
+                    hasFailed = false;
+                    if (isRegular)
+                        regularAt = time.GetTimestamp();
                 }
                 catch (Exception e) when (e is DatabaseUnavailableException or DbException)
                 {

@@ -4,9 +4,14 @@ using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.Node.Tables;
 using Connect.RingDaemon.Audit;
+using Connect.RingDaemon.Replication.Logs;
 using Dapper;
 
 namespace Connect.RingDaemon.Convergence;
+
+/// <summary>What a decision has erased.</summary>
+/// <param name="Kind">The value of the decision.</param>
+public sealed record ErasedSubject(string Kind, Guid Id);
 
 /// <summary>Removes the text from rows that somebody has erased. Only this and <see cref="MovedParts"/> change rows of the board. The
 /// decision to erase is a replicated row. Every node then updates its own server without the binary log, where an update would record the
@@ -14,8 +19,8 @@ namespace Connect.RingDaemon.Convergence;
 /// a backup, a repair or an old transaction. Each table declares what it loses (<see cref="Erasure"/>).</summary>
 public sealed class TextErasure(Database database, NodeSettings settings, IAudit audit)
 {
-    /// <summary>The maximum number of ids in one statement.</summary>
-    private const int MaxIdsPerStatement = 500;
+    /// <summary>The maximum number of ids in one statement, and of subjects within one deadline.</summary>
+    public const int MaxIdsPerStatement = 500;
 
     /// <summary>ER_NO_SUCH_TABLE.</summary>
     private const int NoSuchTableError = 1146;
@@ -46,85 +51,114 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time. Completed changes are kept.</exception>
     public async Task<IReadOnlyDictionary<string, int>> RunAsync(CancellationToken cancel)
     {
-        var erased = await EraseAsync(cancel);
+        var all = await SubjectsAsync(cancel);
+        var erased = await EraseAsync(all, all.Select(subject => subject.Kind).ToHashSet(), cancel);
         // It comes second, because it can take minutes after a large move.
-        while (await database.RunAsync(MovedParts.DropSome, Deadline, cancel) > 0) { }
+        await DropMovedPartsAsync(cancel);
         return erased;
     }
 
-    private async Task<Dictionary<string, int>> EraseAsync(CancellationToken cancel)
+    /// <summary>All that has ever been erased.</summary>
+    public Task<List<ErasedSubject>> SubjectsAsync(CancellationToken cancel) =>
+        database.RunAsync(c => LateRows.Erased(c, among: null), Deadline, cancel);
+
+    /// <summary>What these rows erase, and the erased subjects to which they belong.</summary>
+    /// <param name="rows">In the order of the log.</param>
+    public async Task<HashSet<ErasedSubject>> SubjectsOfAsync(IReadOnlyList<InsertedRow> rows, CancellationToken cancel)
     {
-        var decisions = await database.RunAsync(Decisions, Deadline, cancel);
-        if (decisions.Count == 0)
-            return [];
-        var changed = await database.RunAsync(c => Erase(c, Searches(c, decisions)), Deadline, cancel);
+        if (rows is [.., var last])
+            await database.RunAsync(c => LateRows.WaitForCommit(c, last), Deadline, cancel);
+        HashSet<ErasedSubject> subjects = [];
+        foreach (var table in rows.GroupBy(row => row.Table, row => Uuid7.ToBytes(row.Id)))
+        foreach (var some in table.Chunk(MaxIdsPerStatement))
+            subjects.UnionWith(await database.RunAsync(c => LateRows.SubjectsOf(c, table.Key, some), Deadline, cancel));
+        return subjects;
+    }
+
+    /// <inheritdoc cref="LateRows.ConcernAll"/>
+    public Task<bool> ConcernAllAsync(IReadOnlyList<InsertedRow> rows, CancellationToken cancel) =>
+        database.RunAsync(c => LateRows.ConcernAll(c, rows), Deadline, cancel);
+
+    /// <inheritdoc cref="LateRows.SubjectsOfUpdated"/>
+    public Task<List<ErasedSubject>> SubjectsOfUpdatedAsync(CancellationToken cancel) =>
+        database.RunAsync(LateRows.SubjectsOfUpdated, Deadline, cancel);
+
+    public async Task DropMovedPartsAsync(CancellationToken cancel)
+    {
+        while (await database.RunAsync(MovedParts.DropSome, Deadline, cancel) > 0) { }
+    }
+
+    /// <summary>As <see cref="RunAsync"/>, for some subjects.</summary>
+    /// <param name="scanned">The kinds whose rules with <see cref="Erasure.Scans"/> run, for all their subjects.</param>
+    public async Task<IReadOnlyDictionary<string, int>> EraseAsync(
+        IReadOnlyCollection<ErasedSubject> subjects,
+        IReadOnlySet<string> scanned,
+        CancellationToken cancel
+    )
+    {
+        Dictionary<string, int> changed = [];
+        if (subjects.Count == 0 && scanned.Count == 0)
+            return changed;
+        HashSet<string?> begun = [null];
         foreach (var restriction in Restrictions)
             if (!IsBesideFloor() || await database.RunAsync(c => HasBegun(c, restriction), Deadline, cancel))
-                changed.AddRange(await database.RunAsync(c => Erase(c, SearchesOf(c, restriction, decisions)), Deadline, cancel));
-        var byTable = changed.GroupBy(c => c.Table, c => c.Rows).ToDictionary(table => table.Key, table => table.Sum());
-        if (byTable.Count > 0)
+                begun.Add(restriction);
+        foreach (var some in subjects.Chunk(MaxIdsPerStatement))
+            await ApplyAsync(c => Searches(c, some).Concat(RestrictedSearches(c, some, begun)));
+        foreach (var search in Rules.Where(search => search.Rule.Scans && begun.Contains(search.Rule.Needs)))
+            if (scanned.Any(kind => search.Rule.Needs is null ? GroupOf(kind) == GroupOf(search.Rule.Of) : kind == search.Rule.Of))
+                await ApplyAsync(c => Scan(c, search));
+        if (changed.Count > 0)
             audit.Add(
                 "erase",
                 "requested by an administrator, or by closing an account (docs/use/moderation.md)",
-                string.Join(", ", byTable.Select(c => $"the text of {c.Value} rows of {c.Key}").Order(StringComparer.Ordinal))
+                string.Join(", ", changed.Select(c => $"the text of {c.Value} rows of {c.Key}").Order(StringComparer.Ordinal))
             );
-        return byTable;
+        return changed;
+
+        async Task ApplyAsync(Func<DbConnection, IEnumerable<Search>> searches)
+        {
+            foreach (var (table, rows) in await database.RunAsync(c => Erase(c, searches(c)), Deadline, cancel))
+                changed[table] = changed.GetValueOrDefault(table) + rows;
+        }
     }
 
     private bool HasBegun(DbConnection connection, string restriction) =>
         Read(connection, $"SELECT id FROM {Table("restriction")} WHERE kind = '{restriction}' LIMIT 1").Count > 0;
 
     /// <summary>The rules that need no restriction.</summary>
-    private static IEnumerable<Search> Searches(DbConnection connection, List<(string Kind, byte[] Subject)> decisions)
+    private static IEnumerable<Search> Searches(DbConnection connection, ErasedSubject[] subjects)
     {
-        var erased = decisions.ToLookup(decision => GroupOf(decision.Kind), decision => decision.Subject);
-        foreach (var kind in Rules.Where(search => search.Rule.Needs is null).GroupBy(search => GroupOf(search.Rule.Of)))
+        foreach (var kind in subjects.GroupBy(subject => GroupOf(subject.Kind), subject => Uuid7.ToBytes(subject.Id)))
         {
-            foreach (var some in erased[kind.Key].Chunk(MaxIdsPerStatement))
-            {
-                byte[][] posts = kind.Key == Erasure.Post ? [.. some, .. PostCopies.Repeated(connection, some)] : [];
-                foreach (var search in kind.Where(search => !search.Rule.Scans))
-                    yield return search with
-                    {
-                        Subjects = search.Rule.Of == Erasure.Post ? posts : some,
-                    };
-            }
-            foreach (var (table, rule, _) in kind.Where(search => search.Rule.Scans && erased.Contains(kind.Key)))
-            foreach (var some in Read(connection, ErasedContent.Through(rule)).Chunk(MaxIdsPerStatement))
-                yield return new(table, rule with { Through = null }, some);
+            byte[][] some = [.. kind];
+            byte[][] posts = kind.Key == Erasure.Post ? [.. some, .. PostCopies.Repeated(connection, some)] : [];
+            foreach (var search in Rules.Where(s => s.Rule is { Needs: null, Scans: false } && GroupOf(s.Rule.Of) == kind.Key))
+                yield return search with
+                {
+                    Subjects = search.Rule.Of == Erasure.Post ? posts : some,
+                };
         }
     }
 
     /// <summary>The rules that need a restriction. That of copies also applies all rules of posts to their copies.</summary>
-    private static IEnumerable<Search> SearchesOf(
-        DbConnection connection,
-        string restriction,
-        List<(string Kind, byte[] Subject)> decisions
-    )
+    private static IEnumerable<Search> RestrictedSearches(DbConnection connection, ErasedSubject[] subjects, HashSet<string?> begun)
     {
-        var erased = decisions.ToLookup(decision => decision.Kind, decision => decision.Subject);
-        var copies =
-            restriction == RestrictionKind.Copies
-                ? PostCopies.Of(connection, erased[Erasure.Post].Select(Uuid7.FromBytes)).ConvertAll(Uuid7.ToBytes)
-                : [];
-        foreach (var (table, rule, _) in Rules.Where(search => erased.Contains(search.Rule.Of)))
+        var erased = subjects.ToLookup(subject => subject.Kind, subject => subject.Id);
+        var copies = begun.Contains(RestrictionKind.Copies) ? PostCopies.Of(connection, erased[Erasure.Post]) : [];
+        foreach (var (table, rule, _) in Rules.Where(search => !search.Rule.Scans && erased.Contains(search.Rule.Of)))
         {
-            if (rule.Needs == restriction && rule.Scans)
-            {
-                yield return new(table, rule, null);
-                continue;
-            }
-            foreach (var some in rule.Needs == restriction ? erased[rule.Of].Chunk(MaxIdsPerStatement) : [])
-                yield return new(table, rule, some);
-            foreach (var some in rule.Of == Erasure.Post ? copies.Chunk(MaxIdsPerStatement) : [])
+            if (rule.Needs is not null && begun.Contains(rule.Needs))
+                yield return new(table, rule, [.. erased[rule.Of].Select(Uuid7.ToBytes)]);
+            foreach (var some in rule.Of == Erasure.Post ? copies.Select(Uuid7.ToBytes).Chunk(MaxIdsPerStatement) : [])
                 yield return new(table, rule with { Leaves = rule.LeavesInCopies ?? rule.Leaves }, some);
         }
     }
 
-    private List<(string Kind, byte[] Subject)> Decisions(DbConnection connection) =>
-        connection
-            .Query<(string, byte[])>($"SELECT DISTINCT value, subject_id FROM {Table("decision")} WHERE property = '{Erasure.Property}'")
-            .AsList();
+    private static Search[] Scan(DbConnection connection, Search search) =>
+        search.Rule.Through is null
+            ? [search]
+            : [new(search.Table, search.Rule with { Through = null }, [.. Read(connection, ErasedContent.Through(search.Rule))])];
 
     /// <summary>The rules without a restriction ignore the kind of a decision, and rules never change. The many rules for accounts
     /// run only for accounts, so that they cost other boards nothing. Reports and invited addresses are many, and no other rule finds
@@ -144,11 +178,10 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
     private List<byte[]> Find(DbConnection connection, Search search)
     {
         var (table, rule, subjects) = search;
-        var hasContent = string.Join(" OR ", rule.Leaves.Select(ErasedContent.IsLeft));
-        var sql = $"SELECT id FROM {Table(table)} x WHERE {rule.Among ?? "TRUE"} AND {rule.Where ?? "TRUE"} AND ({hasContent})";
+        var sql = $"SELECT id FROM {Table(table)} x WHERE {rule.Among ?? "TRUE"} AND {ErasedContent.HasContent(rule)}";
         if (subjects is null)
             return Read(connection, sql);
-        var keys = rule.Through is null ? subjects.AsEnumerable() : Read(connection, rule.Through, new { subjects });
+        var keys = rule.Through is null ? subjects.AsEnumerable() : Read(connection, rule.Through.Keys, new { subjects });
         return [.. keys.Chunk(MaxIdsPerStatement).SelectMany(of => Read(connection, $"{sql} AND x.{rule.Column} IN @of", new { of }))];
     }
 

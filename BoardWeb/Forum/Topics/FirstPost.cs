@@ -46,8 +46,8 @@ public static class FirstPost
     public static bool CameWithTopic(DbConnection connection, Guid post) =>
         connection.ExecuteScalar<bool>(
             $"""
-            SELECT EXISTS ({ErasureSql.TopicsOfFirstPosts}
-              AND p.id = (SELECT MIN(m.id) FROM post m WHERE m.topic_id = t.id AND m.id >= t.id)
+            SELECT EXISTS ({ErasureSql.TopicsOfFirstPosts.Keys}
+              AND p.id = {PostCopies.FirstIn("t")}
               AND NOT EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = t.id AND d.property = '{DecisionProperty.SplitFrom}'))
             """,
             new { subjects = new[] { Ids.Bytes(post) } }

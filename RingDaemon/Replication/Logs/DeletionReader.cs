@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Connect.Node.Database;
+using static Connect.RingDaemon.Replication.Logs.LogFiles;
 
 namespace Connect.RingDaemon.Replication.Logs;
 
@@ -49,15 +49,13 @@ public sealed partial class DeletionReader(string? folder, string schema) : IDel
     /// <summary>The most keys that are kept. They take 10 MB of memory.</summary>
     public const int MaxKeys = 100_000;
 
-    private const int BufferBytes = 16 << 10;
-
     private FileStream? _file;
 
     public DeletionScan Read(LogMark? from, uint? stopAt)
     {
         try
         {
-            return Read(Files(), from, stopAt);
+            return Read(LogFiles.In(folder), from, stopAt);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -77,8 +75,6 @@ public sealed partial class DeletionReader(string? folder, string schema) : IDel
         _file = null;
     }
 
-    private static long Number(string file) => long.Parse(Path.GetExtension(file)[1..], CultureInfo.InvariantCulture);
-
     private static bool IsDeletion(LogEventKind kind) =>
         kind is LogEventKind.MariaDbDelete or LogEventKind.MariaDbCompressedDelete or LogEventKind.MySqlDelete;
 
@@ -88,17 +84,9 @@ public sealed partial class DeletionReader(string? folder, string schema) : IDel
     private static bool NeedsBody(LogEventKind kind) =>
         IsDeletion(kind) || IsGtid(kind) || kind is LogEventKind.TableMap or LogEventKind.Query;
 
-    [GeneratedRegex(@"^binlog\.[0-9]{6,18}$")]
-    private static partial Regex LogName();
-
     /// <summary>A <c>DELETE</c> of a session with another <c>binlog_format</c>.</summary>
     [GeneratedRegex(@"^(?!\s*(?:CREATE|ALTER|GRANT|REVOKE)\b).*\bDELETE\b", RegexOptions.IgnoreCase | RegexOptions.Singleline)]
     private static partial Regex DeleteStatement();
-
-    private string[] Files() =>
-        folder is null
-            ? []
-            : [.. Directory.GetFiles(folder, "binlog.*").Select(f => Path.GetFileName(f)).Where(f => LogName().IsMatch(f)).OrderBy(Number)];
 
     /// <param name="files">They were listed before, so a file that has a successor is complete.</param>
     private DeletionScan Read(string[] files, LogMark? from, uint? stopAt)
@@ -126,8 +114,7 @@ public sealed partial class DeletionReader(string? folder, string schema) : IDel
     /// <returns>False if the file of this name is another one now. The open file is kept then.</returns>
     private bool Reopen(LogMark mark)
     {
-        var path = Path.Combine(folder!, mark.File);
-        var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, BufferBytes);
+        var file = Open(folder!, mark.File);
         var isSame = LogEvents.Has(file, mark);
         (isSame ? _file : file)?.Dispose();
         _file = isSame ? file : _file;
