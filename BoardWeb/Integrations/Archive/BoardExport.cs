@@ -14,7 +14,6 @@ using Connect.BoardWeb.Publishing.Repeats;
 using Connect.Node.Database;
 using Connect.Node.Files;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Archive;
 
@@ -44,9 +43,6 @@ public sealed class BoardExport(
 
     /// <summary>The last line has at most this many ids in each list of what the export lacks.</summary>
     private const int MaxNamed = 20;
-
-    /// <summary>The number of rows that one query searches for an author, because authors have no index.</summary>
-    private const int MaxSearched = 10_000;
 
     private static readonly JsonWriterOptions Written = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -115,8 +111,7 @@ public sealed class BoardExport(
             foreach (var others in mergedParts.GroupBy(part => onlyShared || merged.Into(part, isPrivate: true)?.Id != author))
                 which = $"({which} OR {ExportQuery.WhereMerged(table, others, onlyShared: others.Key)}{Spared(table, others.Key)})";
             which += $" AND {present.Contain(table)} AND {duplicates.Lacks(table)}";
-            for (Guid? next = Guid.Empty; next is { } after; )
-                next = await CopyAsync(c => Page(c, table, which, after, author));
+            await TableAsync(table, which);
             if (table == CoreTables.Topic && (author is null || onlyShared || mergedParts.Count > 0))
                 await DuplicatesAsync();
         }
@@ -136,6 +131,23 @@ public sealed class BoardExport(
         {
             var page = part.Read(connection, after, lacking);
             return (duplicates.OfKeptPosts(connection, page.Rows), page.Next);
+        }
+
+        async Task TableAsync(Table table, string which)
+        {
+            for (Guid? end = Guid.Empty; end is { } start; )
+            {
+                end =
+                    author is not null && table.Owner == "id"
+                        ? null
+                        : await ExportRetry.ReadAsync(
+                            () => database.ReadAsync(c => ExportQuery.EndOfRange(c, table, start), cancel),
+                            cancel
+                        );
+                var until = end ?? Guid.AllBitsSet;
+                for (Guid? next = start; next is { } after; )
+                    next = await CopyAsync(c => Page(c, table, which, (after, until), author));
+            }
         }
 
         // A page is written only after it was read completely, because reading can be repeated. Contents come before their files.
@@ -169,8 +181,7 @@ public sealed class BoardExport(
             var decided = await ExportRetry.ReadAsync(() => database.ReadAsync(c => personal.Decided(c, accounts), cancel), cancel);
             await RowsAsync(decided, arePersonal: true);
             foreach (var table in tables.Where(t => PersonalData.Includes(t) && feed.Has(t)).OrderBy(t => (t.Step, t.Name)))
-                for (Guid? next = Guid.Empty; next is { } after; )
-                    next = await CopyAsync(c => Page(c, table, ExportQuery.IsOfOwners(table, accounts), after, author));
+                await TableAsync(table, ExportQuery.IsOfOwners(table, accounts));
         }
 
         async Task DuplicatesAsync()
@@ -221,27 +232,26 @@ public sealed class BoardExport(
         ValueTask LineAsync(JsonObject line) => output.WriteAsync(Encoding.UTF8.GetBytes(line.ToJsonString() + "\n"), cancel);
     }
 
-    private static (IReadOnlyList<NewRow>, Guid?) Page(DbConnection connection, Table table, string which, Guid after, Guid? author)
+    private static (IReadOnlyList<NewRow>, Guid?) Page(
+        DbConnection connection,
+        Table table,
+        string which,
+        (Guid After, Guid Until) range,
+        Guid? author
+    )
     {
-        var until =
-            author is null || table.Owner == "id"
-                ? null
-                : connection.QueryFirstOrDefault<byte[]>(
-                    $"SELECT id FROM {table} WHERE id > @after ORDER BY id LIMIT 1 OFFSET {MaxSearched - 1}",
-                    new { after = Ids.Bytes(after) }
-                );
         var page = Rows(
             connection,
             table,
-            $"x.id > @after {(until is null ? "" : "AND x.id <= @until")} AND {which} ORDER BY x.id LIMIT {PageRows}",
+            $"x.id > @after AND x.id <= @until AND {which} ORDER BY x.id LIMIT {PageRows}",
             new
             {
-                after = Ids.Bytes(after),
-                until,
+                after = Ids.Bytes(range.After),
+                until = Ids.Bytes(range.Until),
                 owner = Ids.Bytes(author ?? Guid.Empty),
             }
         );
-        return (page, page.Count == PageRows ? page[^1].Id : Ids.OrNull(until));
+        return (page, page.Count == PageRows ? page[^1].Id : null);
     }
 
     private static List<NewRow> Rows(DbConnection connection, Table table, string which, object parameters)

@@ -1,12 +1,17 @@
+using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Settings;
 using Connect.Node.Tables;
+using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>The SQL for the rows <c>x</c> of an export. Erased content is left out, even if it is still in the database.</summary>
 internal static class ExportQuery
 {
+    /// <summary>The most rows that one query searches. So it ends in time also if few of them belong to the export.</summary>
+    private const int MaxSearched = 5000;
+
     /// <summary>The rules of the board are revisions without a post.</summary>
     private static readonly string OrRules = $" OR x.post_id = 0x{BoardSettings.Subject:N} AND x.kind = '{RevisionKind.Rules}'";
 
@@ -15,6 +20,15 @@ internal static class ExportQuery
         COALESCE((SELECT {Conversations.Contain("r.post_id")} FROM report r WHERE r.id = x.subject_id),
           (SELECT {Conversations.Is("e.subject_id")} FROM decision e WHERE e.id = x.subject_id), FALSE)
         """;
+
+    /// <summary>The last id of the rows after this one that one query may search; null if that is the rest of the table.</summary>
+    public static Guid? EndOfRange(DbConnection connection, Table table, Guid after) =>
+        Ids.OrNull(
+            connection.QueryFirstOrDefault<byte[]>(
+                $"SELECT id FROM {table} WHERE id > @after ORDER BY id LIMIT 1 OFFSET {MaxSearched - 1}",
+                new { after = Ids.Bytes(after) }
+            )
+        );
 
     public static string Select(Table table) =>
         $"SELECT x.id{string.Concat(table.Columns.Select(c => $", {Value(table, c)} AS {c.Name}"))} FROM {table} x";
@@ -42,7 +56,7 @@ internal static class ExportQuery
     {
         var (id, inChannel) = ($"x.{place.Column}", $"y.channel_id <> X'{Conversations.Channel:N}'");
         var uses =
-            "SELECT 1 FROM file_use w JOIN file o ON o.id = w.file_id AND o.author_id = w.author_id "
+            $"SELECT MAX({inChannel}) FROM file_use w JOIN file o ON o.id = w.file_id AND o.author_id = w.author_id "
             + $"JOIN topic y ON y.id = w.topic_id WHERE w.file_id = {id}";
         return place.Kind switch
         {
@@ -51,7 +65,7 @@ internal static class ExportQuery
             PlaceKind.Topic => $"(SELECT {inChannel} FROM topic y WHERE y.id = {id})",
             PlaceKind.Post => $"(SELECT {inChannel} FROM post u JOIN topic y ON y.id = u.topic_id WHERE u.id = {id})",
             PlaceKind.Subject => $"NOT {Conversations.Is(id)} AND NOT {Conversations.Contain(id)}",
-            PlaceKind.File => $"(NOT EXISTS ({uses}) OR EXISTS ({uses} AND {inChannel}))",
+            PlaceKind.File => $"({uses}) IS NOT FALSE",
             _ => "FALSE",
         };
     }

@@ -20,9 +20,6 @@ internal sealed class ExportedDuplicates(RowsAtStart present, CarriedRows carrie
     /// <summary>The title of the duplicate would outlive a change or an erasure of the original's.</summary>
     private const string Title = "Replies to a duplicate topic";
 
-    /// <summary>The number of topics that one query checks.</summary>
-    private const int AtOnce = 5000;
-
     /// <summary>The first posts of duplicate topics that are kept. <see cref="Read"/> finds them.</summary>
     private readonly HashSet<Guid> _openings = [];
 
@@ -58,9 +55,7 @@ internal sealed class ExportedDuplicates(RowsAtStart present, CarriedRows carrie
     public (List<NewRow> Rows, Guid? Next) Read(DbConnection connection, Guid after)
     {
         var from = new { after = Ids.Bytes(after) };
-        var next = Ids.OrNull(
-            connection.QueryFirstOrDefault<byte[]>($"SELECT id FROM topic WHERE id > @after ORDER BY id LIMIT 1 OFFSET {AtOnce - 1}", from)
-        );
+        var next = ExportQuery.EndOfRange(connection, CoreTables.Topic, after);
         var inPage =
             $"t.id > @after AND t.id <= 0x{next ?? Guid.AllBitsSet:N} AND t.channel_id <> X'{Conversations.Channel:N}' "
             + $"AND {present.Has(CoreTables.Topic, "t")}";
