@@ -60,7 +60,8 @@ public sealed class PublicTopics(BoardDatabase database, TopicDirectory director
     private async Task<Dictionary<Guid, Guid>> ReadAsync(List<Guid> topics)
     {
         var sql = $"""
-            SELECT p.topic_id, {RowOrder.Latest("r.id")} FROM post p JOIN post_revision r ON r.post_id = p.id {Shown.Joins}
+            SELECT p.topic_id, {RowOrder.Latest("r.id")} FROM post p FORCE INDEX (by_topic)
+              STRAIGHT_JOIN post_revision r FORCE INDEX (by_post) ON r.post_id = p.id {Shown.Joins}
             WHERE p.topic_id IN ({string.Join(',', topics.Select(topic => $"0x{topic:N}"))}) AND COALESCE(r.id) <= 0x{dates.Horizon:N}
               AND (r.kind IN ('{RevisionKind.Edit}', '{RevisionKind.Restore}') AND {Shown.Condition}
                 OR r.kind IN ('{RevisionKind.Delete}', '{RevisionKind.Erase}') AND {Shown.Without(PostFacts.Deletion).Condition})
