@@ -97,7 +97,7 @@ public sealed partial class NewMembers : IDisposable
     public Task<bool> IsHeldAsync(ClaimsPrincipal user, CancellationToken cancel) => IsHeldAsync(user, mayQuery: true, cancel);
 
     /// <param name="mayQuery">It may ask the database if the index lacks posts. That takes too long for lists of people.</param>
-    private async Task<bool> IsHeldAsync(ClaimsPrincipal user, bool mayQuery, CancellationToken cancel)
+    private async Task<bool> IsHeldAsync(ClaimsPrincipal user, bool mayQuery, CancellationToken cancel, int? published = null)
     {
         var limits = Limits;
         if (
@@ -107,7 +107,7 @@ public sealed partial class NewMembers : IDisposable
             || user.HasClaim(Identity.Unlimited, "1")
         )
             return false;
-        return !await HasPublishedAsync(account, limits.Wait, mayQuery, cancel);
+        return !await HasPublishedAsync(account, limits.Wait, mayQuery, cancel, published);
     }
 
     /// <summary>Why the user cannot upload files; null if they can.</summary>
@@ -115,11 +115,12 @@ public sealed partial class NewMembers : IDisposable
         !Limits.Files && await UntilAsync(user, cancel) is { } until ? T["NewMemberFiles", until] : null;
 
     /// <summary>The standing of an account, with the difference between newcomers and members.</summary>
-    public async Task<Standing> StandingOfAsync(AccountView account, CancellationToken cancel)
+    /// <param name="published">Its published posts, if a list has counted them for many accounts at once.</param>
+    public async Task<Standing> StandingOfAsync(AccountView account, CancellationToken cancel, int? published = null)
     {
         var now = _time.GetUtcNow();
         var user = Identity.Of(account, "standing", now);
-        var isNew = await UntilAsync(user, cancel) is not null || await IsHeldAsync(user, mayQuery: false, cancel);
+        var isNew = await UntilAsync(user, cancel, published) is not null || await IsHeldAsync(user, mayQuery: false, cancel, published);
         return Standings.Of(account, now, isNew);
     }
 
@@ -127,13 +128,13 @@ public sealed partial class NewMembers : IDisposable
     internal Task<bool> HasPublishedAsync(Guid account, int posts, CancellationToken cancel) =>
         HasPublishedAsync(account, posts, mayQuery: true, cancel);
 
-    private async Task<bool> HasPublishedAsync(Guid account, int posts, bool mayQuery, CancellationToken cancel)
+    private async Task<bool> HasPublishedAsync(Guid account, int posts, bool mayQuery, CancellationToken cancel, int? published = null)
     {
         // Asked before the count, because a new index can become complete meanwhile.
         var (isComplete, lacksPosts) = (_search.IsComplete, _search.LacksPostsSince(_dates.Of(account)));
         if (!isComplete && Uuid7.TimeOf(_dates.Of(account)) + FallbackAge < _time.GetUtcNow())
             return true;
-        if (await PublishedAsync(account, posts, cancel) >= posts)
+        if ((published ?? await PublishedAsync(account, posts, cancel)) >= posts)
             return true;
         if (!lacksPosts || !mayQuery)
             return false;
@@ -160,7 +161,7 @@ public sealed partial class NewMembers : IDisposable
     }
 
     /// <summary>A sentence that says until when the user is new; null if they are not.</summary>
-    private async Task<string?> UntilAsync(ClaimsPrincipal user, CancellationToken cancel)
+    private async Task<string?> UntilAsync(ClaimsPrincipal user, CancellationToken cancel, int? published = null)
     {
         var limits = Limits;
         if (
@@ -173,7 +174,8 @@ public sealed partial class NewMembers : IDisposable
         var settles = Uuid7.TimeOf(_dates.Of(account)) + TimeSpan.FromDays(limits.Days);
         var young = settles > _time.GetUtcNow();
         // While the search index cannot be used, posts cannot be counted, so only the age of the account matters.
-        var written = limits.Posts > 0 && _search.IsComplete ? await PublishedAsync(account, limits.Posts, cancel) : limits.Posts;
+        var written =
+            limits.Posts > 0 && _search.IsComplete ? published ?? await PublishedAsync(account, limits.Posts, cancel) : limits.Posts;
         var few = written < limits.Posts;
         if (!young && !few)
             return null;

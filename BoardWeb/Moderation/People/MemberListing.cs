@@ -22,7 +22,8 @@ public sealed class MemberListing(AccountReader accounts, NewMembers newcomers, 
         foreach (var account in (await accounts.FindAsync(ids, cancel)).Where(account => !account.IsClosed))
         {
             DateTimeOffset? visit = visits[account.Id] is > 0 and var at ? DateTimeOffset.FromUnixTimeMilliseconds(at) : null;
-            listed.Add(new(account, await newcomers.StandingOfAsync(account, cancel), visit, posts?[account.Id]));
+            var counts = posts?[account.Id];
+            listed.Add(new(account, await newcomers.StandingOfAsync(account, cancel, counts?.Published), visit, counts?.Shown));
         }
         return listed;
     }

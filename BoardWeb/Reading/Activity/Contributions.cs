@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
@@ -9,6 +10,11 @@ namespace Connect.BoardWeb.Reading.Activity;
 /// <summary>A figure on a profile.</summary>
 /// <param name="IsPartial">Older posts were not counted.</param>
 public sealed record Contribution(string Title, int Count, bool IsPartial = false);
+
+/// <summary>The number of a person's posts in channels.</summary>
+/// <param name="Shown">Those that the reader can see, with those of merged accounts.</param>
+/// <param name="Published">As <see cref="SearchIndex.CountOfAsync"/>, without a limit. It is not for the reader.</param>
+public sealed record PostCounts(int Shown, int Published);
 
 /// <summary>Counts something that the posts of a person have got, registered as a service.</summary>
 public interface IContributionPart
@@ -55,18 +61,35 @@ public sealed class Contributions(
         ];
     }
 
-    /// <summary>The number of posts by account; null while the index is not available or is being built.</summary>
-    public Task<Dictionary<Guid, int>?> PostsOfAsync(IReadOnlyList<Guid> accounts, Viewer viewer, CancellationToken cancel) =>
-        ReadAsync(accounts, viewer, entries => entries.Count(), cancel);
+    /// <summary>By account, from one search; null while the index is not available or is being built.</summary>
+    public Task<Dictionary<Guid, PostCounts>?> PostsOfAsync(IReadOnlyList<Guid> accounts, Viewer viewer, CancellationToken cancel)
+    {
+        return ReadAsync(accounts, viewer, Count, cancel);
+
+        Dictionary<Guid, PostCounts> Count(IEnumerable<IndexEntry> entries, SearchScope scope)
+        {
+            var (shown, published) = (new Dictionary<Guid, int>(), new Dictionary<Guid, int>());
+            foreach (var post in entries)
+            {
+                if (scope.Admits(post))
+                    shown[post.Author] = shown.GetValueOrDefault(post.Author) + 1;
+                if (directory.Known.ChannelOf(post.Topic) != Conversations.Channel)
+                    published[post.Author] = published.GetValueOrDefault(post.Author) + 1;
+            }
+            return accounts.ToDictionary(
+                id => id,
+                id => new PostCounts(merged.WithParts(id).Sum(part => shown.GetValueOrDefault(part)), published.GetValueOrDefault(id))
+            );
+        }
+    }
 
     private async Task<Counts?> CountAsync(Guid account, Viewer viewer, CancellationToken cancel)
     {
         if (_kept.Last((account, viewer)) is { } kept && time.GetElapsedTime(kept.At) < KeptFor)
             return kept;
         var (began, isComplete) = (time.GetTimestamp(), indexer.IsComplete);
-        if (await ReadAsync([account], viewer, entries => entries.ToList(), cancel) is not { } found)
+        if (await ReadAsync([account], viewer, (entries, scope) => entries.Where(scope.Admits).ToList(), cancel) is not { } posts)
             return null;
-        var posts = found[account];
         var counts = new Counts(posts.Count(post => post.IsFirst), posts.Count, [], began);
         List<(Guid Topic, Guid Post)> latest = [.. posts.Take(MaxForParts).Select(post => (post.Topic, post.Id))];
         foreach (var part in parts)
@@ -76,12 +99,14 @@ public sealed class Contributions(
         return counts;
     }
 
-    private async Task<Dictionary<Guid, TResult>?> ReadAsync<TResult>(
+    /// <param name="fold">Gets all posts of these accounts, and the scope that admits those for the reader.</param>
+    private async Task<TResult?> ReadAsync<TResult>(
         IReadOnlyList<Guid> accounts,
         Viewer viewer,
-        Func<IEnumerable<IndexEntry>, TResult> fold,
+        Func<IEnumerable<IndexEntry>, SearchScope, TResult> fold,
         CancellationToken cancel
     )
+        where TResult : class
     {
         if (indexer.Index is not { } index || indexer.IsBuilding)
             return null;
@@ -89,10 +114,8 @@ public sealed class Contributions(
         var scope = SearchScope.Everything with { Gate = new(directory, viewer with { OnlyPublished = true }) };
         try
         {
-            return await index.ReadAsync(
-                reader => accounts.ToDictionary(id => id, id => fold(reader.WrittenBy(merged.WithParts(id)).Where(scope.Admits))),
-                cancel
-            );
+            List<Guid> authors = [.. accounts.SelectMany(id => merged.WithParts(id)).Distinct()];
+            return await index.ReadAsync(reader => fold(authors.Count == 0 ? [] : reader.WrittenBy(authors), scope), cancel);
         }
         catch (ObjectDisposedException)
         {
