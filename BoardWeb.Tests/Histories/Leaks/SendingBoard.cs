@@ -102,7 +102,7 @@ internal sealed class SendingBoard(HistoryBoard board, Replica replica, SmtpSink
         var (account, address, node) = (Guid.Parse(reader.Id), Arrivals.AddressOf(reader), board.Node);
         var taken = sink.To(address).Count;
         await AsSenderAsync(
-            async () => !(await node.Service<CallbackSender>().TakeTurnAsync(account, default, isList: true) <= DateTimeOffset.UtcNow),
+            async () => !(await node.Service<CallbackSender>().TakeTurnAsync(account, default, TurnKind.List) <= DateTimeOffset.UtcNow),
             "all posts are sent"
         );
         return

@@ -78,7 +78,8 @@ internal sealed class MailingSides(Sides sides, SmtpSink sink, NewsFault? plante
         var node = side.Board.Node;
         sides.AgreeOnTime();
         await side.Board.StepAsync();
-        foreach (var account in (await node.Service<CallbackTriggers>().TakeAsync(default)).Notified.Intersect(among))
+        var turns = await node.Service<CallbackTriggers>().TakeAsync(default);
+        foreach (var account in turns.Where(turn => turn.Kind != TurnKind.List).Select(turn => turn.Account).Intersect(among))
             await Wait.UntilAsync(
                 async () => !(await node.Service<CallbackSender>().TakeTurnAsync(account, default) <= DateTimeOffset.UtcNow),
                 "all notifications are sent"
@@ -105,7 +106,7 @@ internal sealed class MailingSides(Sides sides, SmtpSink sink, NewsFault? plante
 
     private sealed class OnlyLastPost(NotificationMails mails) : ICallbackRoute
     {
-        public Table Subscribers => mails.Subscribers;
+        public Table? Subscribers => mails.Subscribers;
 
         public async Task<IReadOnlyList<CallbackTarget>> TargetsAsync(AccountView account, CancellationToken cancel) =>
             [

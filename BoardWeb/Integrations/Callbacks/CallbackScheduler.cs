@@ -22,6 +22,9 @@ public sealed class CallbackScheduler(
     /// <summary>Each turn can hold a connection to the mail server, which limits them for each client.</summary>
     private const int MaxTurns = 8;
 
+    /// <summary>Crowds get only so many of these, so that a personal turn finds a place at once.</summary>
+    private const int MaxCrowdTurns = 4;
+
     /// <summary>Turns for lists have places of their own, so a post for thousands of people delays no notification.</summary>
     private const int MaxListTurns = 4;
 
@@ -32,10 +35,10 @@ public sealed class CallbackScheduler(
     /// <summary>How long a board that stops completes what it is sending, so that no other node repeats it.</summary>
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(3);
 
-    private readonly Dictionary<(Guid Account, bool IsList), DateTimeOffset> _due = [];
+    private readonly Dictionary<TurnKind, TurnQueue> _due = Enum.GetValues<TurnKind>().ToDictionary(kind => kind, _ => new TurnQueue());
 
     /// <summary>One for each account, because a notification and a list can have the same post.</summary>
-    private readonly Dictionary<Guid, (bool IsList, Task<DateTimeOffset?> Next)> _turns = [];
+    private readonly Dictionary<Guid, (TurnKind Kind, Task<DateTimeOffset?> Next)> _turns = [];
 
     /// <summary>No trigger is taken before this time.</summary>
     private DateTimeOffset _pausedUntil;
@@ -55,11 +58,11 @@ public sealed class CallbackScheduler(
         var tick = Task.CompletedTask;
         while (!stoppingToken.IsCancellationRequested)
         {
-            foreach (var (account, (isList, turn)) in _turns.Where(t => t.Value.Next.IsCompleted).ToList())
+            foreach (var (account, (kind, turn)) in _turns.Where(t => t.Value.Next.IsCompleted).ToList())
             {
                 _turns.Remove(account);
                 if (await turn is { } next)
-                    Schedule((account, isList), next);
+                    _due[kind].Add(account, next);
             }
             if (!MaySend)
                 triggers.Forget();
@@ -67,8 +70,9 @@ public sealed class CallbackScheduler(
             {
                 if (tick.IsCompleted && !IsPaused)
                     _pausedUntil = await GuardAsync(() => TakeTriggersAsync(stoppingToken)) ?? default;
-                BeginTurns(isList: false, end.Token);
-                BeginTurns(isList: true, end.Token);
+                BeginTurns(TurnKind.Personal, MaxTurns - Running(TurnKind.Crowd), end.Token);
+                BeginTurns(TurnKind.Crowd, Math.Min(MaxCrowdTurns, MaxTurns - Running(TurnKind.Personal)), end.Token);
+                BeginTurns(TurnKind.List, MaxListTurns, end.Token);
             }
             if (tick.IsCompleted)
                 tick = time.NextTickAsync(Pace, stoppingToken);
@@ -82,11 +86,8 @@ public sealed class CallbackScheduler(
     {
         try
         {
-            var (notified, listed) = await triggers.TakeAsync(cancel);
-            foreach (var account in notified)
-                Schedule((account, false), time.GetUtcNow() + delays.Shortest);
-            foreach (var account in listed)
-                Schedule((account, true), time.GetUtcNow());
+            foreach (var (account, kind) in await triggers.TakeAsync(cancel))
+                _due[kind].Add(account, time.GetUtcNow() + (kind == TurnKind.List ? TimeSpan.Zero : delays.Shortest));
             return null;
         }
         catch
@@ -96,22 +97,12 @@ public sealed class CallbackScheduler(
         }
     }
 
-    private void BeginTurns(bool isList, CancellationToken cancel)
-    {
-        var now = time.GetUtcNow();
-        var free = (isList ? MaxListTurns : MaxTurns) - _turns.Values.Count(t => t.IsList == isList);
-        var due = _due.Where(d => d.Key.IsList == isList && d.Value <= now && !_turns.ContainsKey(d.Key.Account));
-        foreach (var account in due.OrderBy(d => d.Value).Take(free).Select(d => d.Key.Account).ToList())
-        {
-            _due.Remove((account, isList));
-            _turns[account] = (isList, GuardAsync(() => callbacks.TakeTurnAsync(account, cancel, isList)));
-        }
-    }
+    private int Running(TurnKind kind) => _turns.Values.Count(turn => turn.Kind == kind);
 
-    private void Schedule((Guid Account, bool IsList) turn, DateTimeOffset at)
+    private void BeginTurns(TurnKind kind, int places, CancellationToken cancel)
     {
-        if (!_due.TryGetValue(turn, out var known) || at < known)
-            _due[turn] = at;
+        foreach (var account in _due[kind].Take(places - Running(kind), time.GetUtcNow(), _turns.ContainsKey))
+            _turns[account] = (kind, GuardAsync(() => callbacks.TakeTurnAsync(account, cancel, kind)));
     }
 
     /// <returns>The result of the work, or after an error the time to repeat it.</returns>

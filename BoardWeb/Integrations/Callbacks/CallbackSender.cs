@@ -28,16 +28,17 @@ public sealed class CallbackSender(
     private readonly ConcurrentDictionary<(Guid Account, bool IsList), Progress> _progress = new();
 
     /// <summary>One call at a time for an account.</summary>
-    /// <param name="isList">The turn serves the targets with <see cref="CallbackTarget.IsList"/> instead of the others.</param>
     /// <returns>The time of the next turn; null if nothing waits.</returns>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time. Repeat the turn.</exception>
-    public async Task<DateTimeOffset?> TakeTurnAsync(Guid account, CancellationToken cancel, bool isList = false)
+    public async Task<DateTimeOffset?> TakeTurnAsync(Guid account, CancellationToken cancel, TurnKind kind = TurnKind.Personal)
     {
+        var isList = kind == TurnKind.List;
         var progress = _progress.GetOrAdd((account, isList), _ => new());
         await RecordAsync(account, progress);
         if (_progress.TryGetValue((account, !isList), out var other))
             await RecordAsync(account, other);
         progress.HasWaited = false;
+        progress.IsBulk = kind != TurnKind.Personal;
         var next = await SendDueAsync(account, isList, progress, cancel);
         if (progress.HasWaited)
             next = await SendDueAsync(account, isList, progress, cancel);
@@ -89,7 +90,7 @@ public sealed class CallbackSender(
         var now = time.GetUtcNow();
         if (waiting.FindIndex(w => w.Due <= now) is not (>= 0 and var first) || !sender.MaySendOut)
             return waiting.Min(w => (DateTimeOffset?)w.Due);
-        if (!progress.HasWaited && target.WaitAsync is { } wait && await wait(cancel))
+        if (!progress.HasWaited && target.WaitAsync is { } wait && await wait(progress.IsBulk, cancel))
         {
             progress.HasWaited = true;
             return now;
@@ -149,6 +150,9 @@ public sealed class CallbackSender(
 
         /// <summary>This turn has waited for the mail server's rate. So it reads everything again, and then sends at once.</summary>
         public bool HasWaited { get; set; }
+
+        /// <summary>This turn lets personal ones go first at the mail server's rate.</summary>
+        public bool IsBulk { get; set; }
 
         public DateTimeOffset After(DateTimeOffset due, Guid target, Guid post) =>
             new[] { due, _pauses.GetValueOrDefault((target, null)).Until, _pauses.GetValueOrDefault((target, post)).Until }.Max();

@@ -32,6 +32,9 @@ public sealed class CallbackTriggers(
     /// <summary>The maximum number of noted rows. With more, the last day is read again.</summary>
     private const int MaxNoted = 20_000;
 
+    /// <summary>The number of accounts in one query.</summary>
+    private const int AtOnce = 900;
+
     private readonly Lock _gate = new();
 
     /// <summary>Null if rows may have been missed.</summary>
@@ -61,9 +64,8 @@ public sealed class CallbackTriggers(
             _noted = null;
     }
 
-    /// <summary>The accounts since the last call: for notifications, and for <see cref="CallbackTarget.IsList"/>. After an exception, call
-    /// <see cref="Forget"/>.</summary>
-    public async Task<(HashSet<Guid> Notified, List<Guid> Listed)> TakeAsync(CancellationToken cancel)
+    /// <summary>The turns for the rows since the last call. After an exception, call <see cref="Forget"/>.</summary>
+    public async Task<List<(Guid Account, TurnKind Kind)>> TakeAsync(CancellationToken cancel)
     {
         List<RowChange>? noted;
         lock (_gate)
@@ -72,27 +74,32 @@ public sealed class CallbackTriggers(
         // Further messages of a conversation have no row for each recipient.
         foreach (var topic in topics)
             people.UnionWith(await access.PeopleAsync(topic, cancel));
-        people.UnionWith(
-            await commitments.PeopleAsync(noted is null ? ActiveTopics().Select(topic => topic.Id).ToHashSet() : topics, cancel)
-        );
         if (people.Remove(Conversations.Moderators))
             people.UnionWith(await database.ReadAsync(c => decisions.WithRole(c, Roles.Moderator, Roles.Administrator), cancel));
-        if (people.Where(id => groups.Known.Find(id) is not null).ToList() is { Count: > 0 } mentioned)
+        var crowd = await commitments.PeopleAsync(noted is null ? ActiveTopics().Select(topic => topic.Id).ToHashSet() : topics, cancel);
+        foreach (var group in people.Where(id => groups.Known.Find(id) is not null).ToList())
         {
-            // A group can be large, and each turn needs queries.
-            var subscribers = await database.ReadAsync(c => IdsOf(c, Subscribers), cancel);
-            people.ExceptWith(mentioned);
-            people.UnionWith(mentioned.SelectMany(groups.Known.MembersOf).Select(member => member.Account).Where(subscribers.Contains));
+            people.Remove(group);
+            crowd.UnionWith(groups.Known.MembersOf(group).Select(member => member.Account));
         }
+        List<(Guid, TurnKind)> turns = [.. people.Select(id => (id, TurnKind.Personal))];
+        // Each turn needs queries, so those who cannot be called get none.
+        foreach (var some in crowd.Except(people).Chunk(AtOnce))
+            turns.AddRange((await database.ReadAsync(c => SubscribersAmong(c, some), cancel)).Select(id => (id, TurnKind.Crowd)));
         if ((noted is not null && topics.Count == 0) || await subscriptions.ListReadersAsync(cancel) is not { Count: > 0 } readers)
-            return (people, []);
+            return turns;
         // A topic that has not arrived can be in any channel.
         var channels = topics.Select(directory.Known.ChannelOf).ToHashSet();
         var among = noted is null || channels.Contains(Guid.Empty) ? null : channels;
-        return (people, await followed.FollowersAsync(readers.Keys, among, cancel));
+        return [.. turns, .. (await followed.FollowersAsync(readers.Keys, among, cancel)).Select(id => (id, TurnKind.List))];
     }
 
-    private string Subscribers => string.Join(" UNION ", routes.Select(r => $"SELECT {r.Subscribers.Owner} AS id FROM {r.Subscribers}"));
+    private HashSet<Guid> SubscribersAmong(DbConnection connection, IEnumerable<Guid> accounts)
+    {
+        var tables = routes.Select(route => route.Subscribers).OfType<Table>();
+        var sql = string.Join(" UNION ", tables.Select(table => $"SELECT {table.Owner} FROM {table} WHERE {table.Owner} IN @ids"));
+        return sql is "" ? [] : IdsOf(connection, sql, new { ids = accounts.Select(Ids.Bytes).ToList() });
+    }
 
     private Guid DayAgo => Uuid7.LowestAt(time.GetUtcNow() - CallbackRules.MaxAge);
 
@@ -124,14 +131,15 @@ public sealed class CallbackTriggers(
 
     private (HashSet<Guid> People, HashSet<Guid> Topics) OfLastDay(DbConnection connection)
     {
-        var since = DayAgo;
-        var people = $"""
-            SELECT s.id FROM ({Subscribers}) s WHERE EXISTS (SELECT 1 FROM mention WHERE account_id = s.id AND id > @since)
-            UNION SELECT account_id FROM mention WHERE id > @since AND named LIKE '{Mentions.OfGroup}%'
-            """;
+        var since = new { since = Ids.Bytes(DayAgo) };
+        var mentioned = IdsOf(connection, "SELECT DISTINCT account_id FROM mention FORCE INDEX (PRIMARY) WHERE id > @since", since);
         var active = ActiveTopics();
         return (
-            [.. IdsOf(connection, people, new { since = Ids.Bytes(since) }), .. active.Select(topic => topic.Author)],
+            [
+                .. mentioned.Chunk(AtOnce).SelectMany(some => SubscribersAmong(connection, some)),
+                .. IdsOf(connection, $"SELECT account_id FROM mention WHERE id > @since AND named LIKE '{Mentions.OfGroup}%'", since),
+                .. active.Select(topic => topic.Author),
+            ],
             [.. active.Where(topic => topic.People is not null).Select(topic => topic.Id)]
         );
     }

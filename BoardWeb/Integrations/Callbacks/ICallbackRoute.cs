@@ -8,8 +8,9 @@ namespace Connect.BoardWeb.Integrations.Callbacks;
 /// <summary>A way to tell people about notifications while they are away, registered as a service (docs/use/mail.md).</summary>
 public interface ICallbackRoute
 {
-    /// <summary>A table whose <see cref="Table.Owner"/> column has every account that can have a target.</summary>
-    Table Subscribers { get; }
+    /// <summary>A table whose <see cref="Table.Owner"/> column has every account that can have a target; null if nobody has one.
+    /// </summary>
+    Table? Subscribers { get; }
 
     /// <summary>Where this account wants to be called now.</summary>
     Task<IReadOnlyList<CallbackTarget>> TargetsAsync(AccountView account, CancellationToken cancel);
@@ -34,7 +35,7 @@ public sealed record CallbackTarget(
     public bool IsList { get; init; }
 
     /// <summary>As <see cref="MailPace.WaitAsync"/>; null if it has no rate. Only one target of a turn can have it.</summary>
-    public Func<CancellationToken, Task<bool>>? WaitAsync { get; init; }
+    public Func<bool, CancellationToken, Task<bool>>? WaitAsync { get; init; }
 }
 
 /// <summary>How long a notification stays unseen before it is sent. A page that is open marks a new post as read within seconds.</summary>

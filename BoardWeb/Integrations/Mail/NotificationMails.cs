@@ -22,7 +22,7 @@ public sealed class NotificationMails(
     /// is sent in both ways.</summary>
     public static readonly Guid Target = Guid.Empty;
 
-    public Table Subscribers => CoreTables.MailChoice;
+    public Table? Subscribers => settings.Mail.IsSetUp ? CoreTables.MailChoice : null;
 
     public async Task<IReadOnlyList<CallbackTarget>> TargetsAsync(AccountView account, CancellationToken cancel)
     {
@@ -52,7 +52,7 @@ public sealed class NotificationMails(
             )
             {
                 IsList = isList,
-                WaitAsync = end => pace.WaitAsync(isBulk: isList, end),
+                WaitAsync = pace.WaitAsync,
             };
     }
 
