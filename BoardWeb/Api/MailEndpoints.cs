@@ -76,7 +76,7 @@ internal static class MailEndpoints
         services.AddSingleton<MailLogReader>().AddSingleton<MailLog>().AddHostedService(p => p.GetRequiredService<MailLog>());
         services.AddSingleton<StaffMails>().AddJobs<StaffMailScheduler>();
         services.AddSingleton<Outbox>().AddHostedService(p => p.GetRequiredService<Outbox>());
-        services.AddSingleton<DigestSender>().AddJobs<DigestScheduler>();
+        services.AddSingleton<DigestSender>().AddProjection<OpenDigests>().AddJobs<DigestScheduler>();
         services.AddSingleton<MailChoices>().AddSingleton<ICallbackRoute, NotificationMails>();
         services.AddSingleton<MailSubscriptions>().AddSingleton<MailPace>().AddSingleton<PostMailer>().AddSingleton<FollowedPosts>();
         services.AddSingleton<Announcements>().AddSingleton<AnnouncementFiles>();

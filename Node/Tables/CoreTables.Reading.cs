@@ -96,7 +96,7 @@ public static partial class CoreTables
         Export = null,
         Erasure = [],
         Move = Move.Stays,
-        Followed = [],
+        Followed = ["account_id"],
         Grants = "x.address <> ''",
     };
 
@@ -126,7 +126,7 @@ public static partial class CoreTables
         Export = null,
         Erasure = [],
         Move = Move.Stays,
-        Followed = [],
+        Followed = ["account_id"],
         Grants = Table.Never,
     };
 

@@ -1,20 +1,22 @@
 using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Mail;
 
-/// <summary>Sends the digests that are due. Only one node does this (<see cref="SenderSelection"/>).</summary>
+/// <summary>Sends the digests that are due. Only one node does this (<see cref="SenderSelection"/>). It looks at all subscribers
+/// once in a period, and afterwards only at those whose digest is not settled or whose choices have changed.</summary>
 public sealed class DigestScheduler(
     BoardDatabase database,
     ChangeFeed feed,
     DigestSender digests,
+    OpenDigests open,
     MailPace pace,
     SenderSelection sender,
     NodeSettings settings,
@@ -27,8 +29,6 @@ public sealed class DigestScheduler(
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1),
         MaxWait = TimeSpan.FromSeconds(4);
 
-    private static readonly Table[] Tables = [CoreTables.MailAddress, CoreTables.DigestChoice];
-
     private const int SubscribersAtOnce = 100;
 
     /// <summary>Entries in <see cref="_nothing"/>. If there are more, some subscribers are checked twice.</summary>
@@ -40,8 +40,11 @@ public sealed class DigestScheduler(
     /// <summary>Subscribers whose digest of a period failed with an unexpected error. They get the next one.</summary>
     private readonly HashSet<(Guid, int)> _failed = [];
 
-    /// <summary>The period and the version of the subscribers for which nothing is left to send.</summary>
-    private (int?, long)? _finished;
+    /// <summary>The subscribers without a valid address.</summary>
+    private readonly Dictionary<Guid, SkippedRow> _unusable = [];
+
+    /// <summary>The period of the last round that reached its end.</summary>
+    private int? _period;
 
     /// <summary>The version of the subscribers at the last look; null if the next one must not wait for a change.</summary>
     private long? _seen;
@@ -49,68 +52,99 @@ public sealed class DigestScheduler(
 
     public IEnumerable<Job> Jobs => [new("digests", Pace, LookAsync) { WaitForWork = ChangedAsync, PartFault = FaultOfPeriod }];
 
+    /// <summary>Null unless this node sends digests now.</summary>
+    private int? Period => sender.IsThisNode ? DigestPeriod.At(time.GetUtcNow(), settings.Mail.DigestHour, DigestFrequency.Daily) : null;
+
     private Exception? FaultOfPeriod() =>
         _lastFailure is { } last && last.Period == DigestPeriod.At(time.GetUtcNow(), settings.Mail.DigestHour, DigestFrequency.Daily)
             ? last.Error
             : null;
 
     private Task ChangedAsync(CancellationToken cancel) =>
-        _seen is { } version ? feed.WaitAsync(version, Tables, MaxWait, cancel) : Task.CompletedTask;
+        _seen is { } version ? feed.WaitAsync(version, OpenDigests.Tables, MaxWait, cancel) : Task.CompletedTask;
 
     private async Task<TimeSpan?> LookAsync(CancellationToken cancel)
     {
         if (!settings.Mail.IsSetUp)
             return null;
-        var version = feed.Versions.Of(Tables);
-        _seen = version;
-        var work = (DigestPeriod.At(time.GetUtcNow(), settings.Mail.DigestHour, DigestFrequency.Daily), version);
-        if ((sender.IsThisNode && work == _finished) || await RoundAsync(work, cancel))
+        _seen = feed.Versions.Of(OpenDigests.Tables);
+        if (await RoundAsync(cancel))
             return null;
         _seen = null;
         return TimeSpan.FromSeconds(settings.Mail.RetrySeconds);
     }
 
     /// <returns>False if the mail server accepts no emails at the moment.</returns>
-    private async Task<bool> RoundAsync((int?, long) work, CancellationToken cancel)
+    private async Task<bool> RoundAsync(CancellationToken cancel)
     {
-        _finished = null;
-        if (_nothing.Count >= MaxKnown)
-            _nothing.Clear();
-        var (after, unusable, isFinished) = (Guid.Empty, new List<SkippedRow>(), sender.IsThisNode);
-        while (sender.IsThisNode && DigestPeriod.At(time.GetUtcNow(), settings.Mail.DigestHour, DigestFrequency.Daily) is { } period)
+        var now = Period;
+        if (now is null || now != _period)
+            open.AddAll();
+        var among = open.Take();
+        if (among is { Count: 0 })
+            return true;
+        // A round that does not reach its end is followed by one for all.
+        _period = null;
+        if (among is null)
+            _unusable.Clear();
+        if (now is { } period)
         {
+            if (_nothing.Count >= MaxKnown)
+                _nothing.Clear();
             _nothing.RemoveWhere(n => n.Item2 != period);
             _failed.RemoveWhere(n => n.Item2 != period);
-            var some = await database.ReadAsync(c => MailAddresses.Subscribers(c, after, SubscribersAtOnce), cancel);
-            if (some.Count == 0)
-                break;
-            after = some[^1].Account;
-            var rows = await database.ReadAsync(c => Rows(c, some, period), cancel);
-            foreach (var subscriber in some)
-            {
-                if (
-                    DigestPeriod.At(time.GetUtcNow(), settings.Mail.DigestHour, subscriber.Frequency) != period
-                    || _nothing.Contains((subscriber.Account, period))
-                    || _failed.Contains((subscriber.Account, period))
-                )
-                    continue;
-                if (MailRules.Fault(subscriber.Address) is not null)
-                {
-                    unusable.Add(SkippedRows.Name("mail_address", subscriber.Row, "it contains no valid email address"));
-                    continue;
-                }
-                var (attempts, retry) = (rows[subscriber.Account].ToList(), TimeSpan.FromSeconds(settings.Mail.RetrySeconds));
-                isFinished &= !DigestPeriod.IsDue(attempts, time.GetUtcNow() + DigestPeriod.Window, retry);
-                if (!DigestPeriod.IsDue(attempts, time.GetUtcNow(), retry))
-                    continue;
-                if (!sender.IsThisNode)
-                    return true;
-                if (!await SendAsync(subscriber, period, cancel))
-                    return false;
-            }
+            await foreach (var some in SubscribersAsync(among, cancel))
+                if (some.Count > 0 && !await ServeAsync(some, period, cancel))
+                    return Period != period;
+            _period = period;
         }
-        skipped.Found("digests", unusable);
-        _finished = isFinished && sender.IsThisNode ? work : null;
+        skipped.Found("digests", [.. _unusable.Values]);
+        return true;
+    }
+
+    /// <param name="among">Null for all accounts.</param>
+    private async IAsyncEnumerable<List<Subscriber>> SubscribersAsync(
+        HashSet<Guid>? among,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        foreach (var accounts in among?.Order().Chunk(SubscribersAtOnce) ?? [])
+        {
+            Array.ForEach(accounts, account => _unusable.Remove(account));
+            yield return await ReadAsync(Guid.Empty, accounts);
+        }
+        for (var after = Guid.Empty; among is null && await ReadAsync(after, null) is [.., var last] some; after = last.Account)
+            yield return some;
+
+        Task<List<Subscriber>> ReadAsync(Guid after, Guid[]? accounts) =>
+            database.ReadAsync(c => MailAddresses.Subscribers(c, after, SubscribersAtOnce, accounts), cancel);
+    }
+
+    /// <returns>False if the round must end: the mail server accepts no emails, or this node sends those of the period no longer.</returns>
+    private async Task<bool> ServeAsync(List<Subscriber> subscribers, int period, CancellationToken cancel)
+    {
+        var rows = await database.ReadAsync(c => Rows(c, subscribers, period), cancel);
+        foreach (var subscriber in subscribers)
+        {
+            if (Period != period)
+                return false;
+            if (
+                DigestPeriod.At(time.GetUtcNow(), settings.Mail.DigestHour, subscriber.Frequency) != period
+                || _nothing.Contains((subscriber.Account, period))
+                || _failed.Contains((subscriber.Account, period))
+            )
+                continue;
+            if (MailRules.Fault(subscriber.Address) is not null)
+            {
+                _unusable[subscriber.Account] = SkippedRows.Name("mail_address", subscriber.Row, "it contains no valid email address");
+                continue;
+            }
+            var (attempts, retry) = (rows[subscriber.Account].ToList(), TimeSpan.FromSeconds(settings.Mail.RetrySeconds));
+            if (DigestPeriod.IsDue(attempts, time.GetUtcNow() + DigestPeriod.Window, retry))
+                open.Add([subscriber.Account]);
+            if (DigestPeriod.IsDue(attempts, time.GetUtcNow(), retry) && !await SendAsync(subscriber, period, cancel))
+                return false;
+        }
         return true;
     }
 

@@ -157,7 +157,8 @@ public sealed class MailAddresses(
             : await writes.WriteAsync(new(next => [new NewDigestChoice(next(), account, frequency)]));
 
     /// <summary>Accounts with digests and a confirmed address, in the order of their ids.</summary>
-    public static List<Subscriber> Subscribers(DbConnection connection, Guid after, int limit) =>
+    /// <param name="among">Null for all accounts.</param>
+    public static List<Subscriber> Subscribers(DbConnection connection, Guid after, int limit, IEnumerable<Guid>? among = null) =>
         [
             .. connection
                 .Query<(byte[] Account, string Address, string Frequency, byte[] Row)>(
@@ -165,10 +166,10 @@ public sealed class MailAddresses(
                     SELECT d.account_id, m.address, d.frequency, m.id FROM digest_choice d
                       JOIN mail_address m ON m.account_id = d.account_id
                     WHERE d.account_id > @after AND d.frequency <> '{DigestFrequency.Never}' AND m.confirmed AND m.address <> ''
-                      AND {Latest} AND {Digests.IsLatest("d")}
+                      AND {Latest} AND {Digests.IsLatest("d")} {(among is null ? "" : "AND d.account_id IN @among")}
                     ORDER BY d.account_id LIMIT {limit}
                     """,
-                    new { after = Ids.Bytes(after) }
+                    new { after = Ids.Bytes(after), among = among?.Select(Ids.Bytes) ?? [] }
                 )
                 .Select(r => new Subscriber(Ids.Of(r.Account), r.Address, r.Frequency, Ids.Of(r.Row))),
         ];

@@ -37,7 +37,8 @@ public sealed class StaffMailScheduler(
 
     private async Task<TimeSpan?> LookAsync(CancellationToken cancel)
     {
-        var version = feed.Versions.Of(CoreTables.Decision, CoreTables.Report, CoreTables.Post);
+        // A held post comes with its decision, so other posts need no look.
+        var version = feed.Versions.Of(CoreTables.Decision, CoreTables.Report);
         if (!settings.Mail.IsSetUp || !sender.IsThisNode || version == _done)
             return null;
         if (!await RoundAsync(cancel))

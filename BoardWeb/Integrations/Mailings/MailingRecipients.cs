@@ -2,6 +2,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Integrations.Mail;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Mailings;
@@ -35,10 +36,11 @@ public sealed class MailingRecipients(
     private Task<List<Row>> ReadAsync(Mailing mailing, string comparison, Guid account, CancellationToken cancel)
     {
         var sql = $"""
-            SELECT m.account_id, m.address, EXISTS (SELECT 1 FROM mail_pause p WHERE p.account_id = m.account_id) FROM mail_address m
+            SELECT m.account_id, m.address, {ErasureSql.Exists("mail_pause p WHERE p.account_id = m.account_id")}
+            FROM mail_address m
             WHERE m.account_id {comparison} @account AND {MailAddresses.IsInUse()}
               AND {MailSubscriptions.IsOn("m.account_id", mailing.Subscription)}
-              AND NOT EXISTS (SELECT 1 FROM mailing_sent x WHERE x.account_id = m.account_id AND x.mailing_id = @mailing)
+              AND NOT {ErasureSql.Exists("mailing_sent x WHERE x.account_id = m.account_id AND x.mailing_id = @mailing")}
             ORDER BY m.account_id LIMIT {ReadAtOnce}
             """;
         var parameters = new { account = Ids.Bytes(account), mailing = Ids.Bytes(mailing.Id) };
