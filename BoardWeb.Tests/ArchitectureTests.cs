@@ -18,12 +18,7 @@ public sealed partial class ArchitectureTests
     [
         (
             "An export copies the stored rows.",
-            [
-                "Integrations/Archive/BoardExport",
-                "Integrations/Archive/ExportQuery",
-                "Integrations/Archive/ExportedDuplicates",
-                "Integrations/Archive/RowsAtStart",
-            ]
+            ["Integrations/Archive/ExportQuery", "Integrations/Archive/ExportedDuplicates", "Integrations/Archive/RowsAtStart"]
         ),
         (
             "An import by an administrator compares its rows with the stored ones, by origin.",
