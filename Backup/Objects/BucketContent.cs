@@ -88,7 +88,7 @@ internal sealed record BucketContent(Guid Id, string Key, long Size, Guid After,
             .. CoreTables
                 .FilePart.Erasure.SelectMany(rule =>
                     connection.Query<string>(
-                        $"SELECT HEX(z.content_id) FROM ({ErasedContent.Through(rule)}) z WHERE LENGTH(z.content_id) = 16",
+                        $"SELECT HEX(z.found) FROM ({ErasedContent.Through(rule)}) z WHERE LENGTH(z.found) = 16",
                         commandTimeout: BoardServer.TableSeconds
                     )
                 )

@@ -141,7 +141,8 @@ public static partial class CoreTables
         Grants = "x.topic_id <> UNHEX(REPEAT('0', 32))",
     };
 
-    /// <summary>The thumbnails and originals of pictures. Only the documents of their galleries name them.</summary>
+    /// <summary>The thumbnails and originals of pictures. Only the documents of their galleries name them. The inner <c>DISTINCT</c> makes
+    /// the server read each document once, and not once for each file. <c>LEFT</c> keeps that result short enough for an index.</summary>
     private static ErasureJoin GalleryContents =>
         new(
             "u.file_id",
@@ -152,5 +153,17 @@ public static partial class CoreTables
             STRAIGHT_JOIN (SELECT '$.thumbnail.id' AS path UNION SELECT '$.original.id') v
             """,
             "d.collection LIKE 'gallery:%'"
-        );
+        )
+        {
+            KeysQuery = $"""
+                SELECT e.content_id AS found FROM (
+                  SELECT DISTINCT p.topic_id, LEFT({IdIn("d", "'$.file'")}, 17) AS file_id, LEFT({IdIn("d", "v.path")}, 17) AS content_id
+                  FROM (SELECT DISTINCT topic_id FROM file_use WHERE file_id IN @subjects) p
+                    STRAIGHT_JOIN document d
+                      ON d.collection = CONVERT(CONCAT('gallery:', LOWER(HEX(p.topic_id))) USING utf8mb4) COLLATE utf8mb4_bin
+                    CROSS JOIN (SELECT '$.thumbnail.id' AS path UNION SELECT '$.original.id') v
+                ) e STRAIGHT_JOIN file_use u ON u.file_id = e.file_id AND u.topic_id = e.topic_id
+                WHERE e.file_id IN @subjects AND e.content_id IS NOT NULL
+                """,
+        };
 }

@@ -3,7 +3,8 @@ using static Connect.Node.Tables.ErasureSql;
 namespace Connect.Node.Tables;
 
 /// <summary>SQL that reads the rows <c>x</c> of a table as they are after the daemon's work. So readers hide what is erased as soon as
-/// the decision arrives. Conditions look up each row, so their cost does not grow with the number of erasures.</summary>
+/// the decision arrives. Conditions look up each row, so their cost does not grow with the number of erasures. Only
+/// <see cref="ErasureSql.RevisionsOfDocuments"/> reads all erasures of documents for each row.</summary>
 public static class ErasedContent
 {
     /// <summary>A condition: the rule applies to the row.</summary>
@@ -37,10 +38,10 @@ public static class ErasedContent
     public static string ValueOf(Table table, string column, string id) =>
         $"(SELECT {Value(table, column)} FROM {table} x WHERE x.id = {id})";
 
-    /// <summary>A query for the keys of <see cref="Erasure.Through"/> of all erased subjects. It reads the whole join.</summary>
+    /// <summary><see cref="ErasureJoin.Keys"/> for all erased subjects.</summary>
     public static string Through(Erasure rule) =>
         rule.Through is { } join
-            ? $"SELECT {join.Key} AS {rule.Column} FROM {join.From} WHERE {join.Where} AND {IsErased(rule, join.Subject)}"
+            ? join.Keys.Replace("@subjects", $"({Subjects(rule)})", StringComparison.Ordinal)
             : throw new ArgumentException("The rows of this rule name their subject.", nameof(rule));
 
     /// <summary>A condition: the rule would change the row if its subject were erased.</summary>
@@ -52,4 +53,8 @@ public static class ErasedContent
 
     /// <summary>Rules without <see cref="Erasure.Needs"/> ignore the kind of a decision.</summary>
     private static string IsErased(Erasure rule, string subject) => ErasureSql.IsErased(rule.Needs is null ? null : rule.Of, subject);
+
+    private static string Subjects(Erasure rule) =>
+        $"SELECT g.subject_id FROM decision g WHERE g.property = '{Erasure.Property}'"
+        + (rule.Needs is null ? "" : $" AND g.value = '{rule.Of}'");
 }
