@@ -22,14 +22,16 @@ public sealed class StaffMailScheduler(
     GroupDirectory groups,
     StaffMails mails,
     SenderSelection sender,
-    NodeSettings settings
+    NodeSettings settings,
+    TimeProvider time
 ) : IJobSource
 {
-    /// <summary>The time between two looks. Only a look after a change sends statements.</summary>
+    /// <summary>The time between two looks. Only a look after a change, and the first of each hour, send statements.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
-    /// <summary>The version of the rows for which nothing is left to tell.</summary>
-    private long? _done;
+    /// <summary>The version of the rows for which nothing is left to tell, and the hour. Reminders and new recipients come without a
+    /// change of these rows.</summary>
+    private (long Rows, long Hour)? _done;
 
     public IEnumerable<Job> Jobs => [new("emails to moderators", Pause, LookAsync) { Retry = RetryPause }];
 
@@ -38,7 +40,7 @@ public sealed class StaffMailScheduler(
     private async Task<TimeSpan?> LookAsync(CancellationToken cancel)
     {
         // A held post comes with its decision, so other posts need no look.
-        var version = feed.Versions.Of(CoreTables.Decision, CoreTables.Report);
+        var version = (feed.Versions.Of(CoreTables.Decision, CoreTables.Report), time.GetUtcNow().UtcTicks / TimeSpan.TicksPerHour);
         if (!settings.Mail.IsSetUp || !sender.IsThisNode || version == _done)
             return null;
         if (!await RoundAsync(cancel))
