@@ -34,6 +34,7 @@ public abstract class ErasurePassStories(TestServers servers, Engine engine)
         var passes = PassesOf(replica, server.DataFolder);
         Assert.InRange(await RowsAsync(server, () => FinishAsync(passes, isRegular: true)), Posts, 80 * Posts);
         Assert.Equal(0, await SecretsAsync(server));
+        await FinishAsync(passes, isRegular: true);
 
         var (post, file, title, document, closed, copy) = (Id(3, 1), Id(3, 2), Id(3, 3), Id(3, 4), Id(3, 5), Id(3, 6));
         await WriteAsync(
@@ -69,9 +70,17 @@ public abstract class ErasurePassStories(TestServers servers, Engine engine)
         Assert.Equal(8, await SecretsAsync(server));
         var step = await RowsAsync(server, () => FinishAsync(passes, isRegular: true));
         Assert.Equal(0, await SecretsAsync(server));
-        Assert.InRange(step, 1, 80 * TextErasure.MaxIdsPerStatement);
+        Assert.InRange(step, 1, Posts + (80 * TextErasure.MaxIdsPerStatement));
 
         await WriteAsync(server, $"INSERT INTO post_revision VALUES ({Id(0, 11)}, 2, {copy}, {Author}, 'edit', 'secret', '')");
+        await FinishAsync(passes, isRegular: true);
+        Assert.Equal(0, await SecretsAsync(server));
+
+        // The row that links a reason to its erased subject comes last, and has no content.
+        await WriteAsync(server, $"INSERT INTO decision VALUES ({Id(0, 12)}, 2, {Id(0, 13)}, 'report', 'closed', {Author}, 'secret')");
+        await FinishAsync(passes, isRegular: true);
+        Assert.Equal(1, await SecretsAsync(server));
+        await WriteAsync(server, $"INSERT INTO report VALUES ({Id(0, 13)}, 2, {Erased}, {Author}, '')");
         await FinishAsync(passes, isRegular: true);
         Assert.Equal(0, await SecretsAsync(server));
     }
@@ -83,6 +92,19 @@ public abstract class ErasurePassStories(TestServers servers, Engine engine)
         using var replica = new ReplicaOf(server);
         var passes = PassesOf(replica, server.DataFolder);
         await FinishAsync(passes, isRegular: true);
+
+        // As a transaction that commits after the first pass.
+        await RestoreAsync();
+        await FinishAsync(passes, isRegular: true);
+        Assert.Equal(0, await SecretsAsync(server));
+
+        // As a server that writes another log.
+        await RestoreAsync();
+        await server.AdminAsync(
+            $"SET sql_log_bin = 0; INSERT INTO connect.decision VALUES {Erasing(2, Id(3, 2), Erasure.Post)}; SET sql_log_bin = 1"
+        );
+        await FinishAsync(passes, isRegular: true);
+        Assert.Equal(0, await SecretsAsync(server));
 
         await RestoreAsync();
         replica.Rows.Version.Raise();

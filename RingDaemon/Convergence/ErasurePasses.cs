@@ -22,10 +22,16 @@ public sealed class ErasurePasses(TextErasure erasing, InsertionReader log, Rows
     /// <summary>Another version means a repair. The end of an upgrade begins rules.</summary>
     private (string Version, bool IsBesideFloor)? _state;
 
-    /// <summary>The last <see cref="TextErasure.CountAsync"/>, which finds new erasures while the log cannot be read.</summary>
+    /// <summary>The last <see cref="TextErasure.CountAsync"/>, which finds new erasures that the log does not name.</summary>
     private long _counted;
+
+    /// <summary>What the log did since the last regular step.</summary>
     private bool _hasMissedRows,
-        _needsFullPass,
+        _hasLoggedDecision;
+
+    /// <summary>Missed rows may still be committing during their full pass, so the next regular step repeats it.</summary>
+    private bool _repeatsFullPass;
+    private bool _needsFullPass,
         _isInFullPass;
 
     /// <summary>True if the next step should follow at once.</summary>
@@ -50,21 +56,28 @@ public sealed class ErasurePasses(TextErasure erasing, InsertionReader log, Rows
 
     private async Task FindWorkAsync(bool isRegular, CancellationToken cancel)
     {
+        // It counts first, so that a log that works has all counted decisions.
+        var count = isRegular ? await erasing.CountAsync(cancel) : _counted;
         if (log.Read() is { } rows && _arrived.Count < InsertionReader.MaxRows)
             _arrived.AddRange(rows);
         else
             _hasMissedRows = true;
-        if (_hasMissedRows && await erasing.CountAsync(cancel) is var count && (isRegular || count != _counted))
+        _hasLoggedDecision |= _arrived.Exists(IsDecision);
+        if (isRegular)
         {
-            _counted = count;
-            _hasMissedRows = false;
-            _needsFullPass = true;
-        }
-        if (isRegular && (version.Current, erasing.IsBesideFloor()) is var state && state != _state)
-        {
+            var state = (version.Current, erasing.IsBesideFloor());
+            _needsFullPass |= _hasMissedRows || _repeatsFullPass || state != _state || (count != _counted && !_hasLoggedDecision);
             _state = state;
-            _needsFullPass = true;
+            _repeatsFullPass = _hasMissedRows;
+            _hasMissedRows = false;
+            _hasLoggedDecision = false;
         }
+        else if (_hasMissedRows)
+        {
+            count = await erasing.CountAsync(cancel);
+            _needsFullPass |= count != _counted;
+        }
+        _counted = count;
     }
 
     private async Task EraseArrivedAsync(bool isRegular, CancellationToken cancel)

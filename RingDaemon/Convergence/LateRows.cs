@@ -29,23 +29,21 @@ public static class LateRows
             .Chunk(TextErasure.MaxIdsPerStatement)
             .Any(ids => connection.ExecuteScalar<bool>("SELECT MAX(property = 'posts-moved') FROM decision WHERE id IN @ids", new { ids }));
 
-    /// <summary>What these rows of one table erase, and the erased subjects of those with content.</summary>
+    /// <summary>The erased subjects of these rows of one table. Rules also pass through rows without content, so each id in a row
+    /// counts.</summary>
     internal static List<ErasedSubject> SubjectsOf(DbConnection connection, string table, byte[][] ids)
     {
         if (!Erasable.TryGetValue(table, out var declared))
             return [];
         var named = Named(connection, declared, "x.id IN @ids", new { ids });
-        if (declared == CoreTables.Decision)
-        {
-            const string Erasing = "SELECT subject_id FROM decision FORCE INDEX (PRIMARY) WHERE id IN @ids AND property = @property";
-            named.UnionWith(Read(connection, Erasing, new { ids, property = Erasure.Property }));
-        }
+        foreach (var column in declared.Columns.Where(c => c.Type == ColumnType.Id).Select(c => c.Name).Append("id"))
+            named.UnionWith(Read(connection, $"SELECT x.{column} FROM `{table}` x FORCE INDEX (PRIMARY) WHERE x.id IN @ids", new { ids }));
         return Erased(connection, named);
     }
 
-    /// <summary>The erased subjects of all rows that the board updates, because the log has no insertion for an update.</summary>
+    /// <summary>The erased subjects of all drafts. The board updates them, and the log has no insertion for an update.</summary>
     internal static List<ErasedSubject> SubjectsOfUpdated(DbConnection connection) =>
-        Erased(connection, Erasable.Values.Where(t => t.ChangedAt is not null).SelectMany(t => Named(connection, t, "TRUE", null)));
+        Erased(connection, Named(connection, CoreTables.Draft, "TRUE", null));
 
     /// <param name="among">Null for all.</param>
     internal static List<ErasedSubject> Erased(DbConnection connection, IEnumerable<Guid>? among)
