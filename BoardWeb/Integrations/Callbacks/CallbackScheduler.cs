@@ -22,8 +22,8 @@ public sealed class CallbackScheduler(
     /// <summary>Each turn can hold a connection to the mail server, which limits them for each client.</summary>
     private const int MaxTurns = 8;
 
-    /// <summary>Crowds get only so many of these, so that a personal turn finds a place at once.</summary>
-    private const int MaxCrowdTurns = 4;
+    /// <summary>Crowds get only so many of these, so that a personal turn finds a place and one of the three connections free.</summary>
+    private const int MaxCrowdTurns = 2;
 
     /// <summary>Turns for lists have places of their own, so a post for thousands of people delays no notification.</summary>
     private const int MaxListTurns = 4;
