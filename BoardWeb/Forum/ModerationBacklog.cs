@@ -11,106 +11,6 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Forum;
 
-/// <summary>The subjects that may wait for a moderator. Queries still check each of them.</summary>
-/// <param name="Held">Posts and topics that are held for review.</param>
-/// <param name="Reports">Reports that are not closed.</param>
-/// <param name="Applicants">Accounts that wait for approval.</param>
-/// <param name="Topics">What all moderators can read. They share the lists and their count.</param>
-public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, UndecidedIds Applicants, TopicSql Topics)
-{
-    /// <summary>The maximum number of counted entries of each kind, and of listed posts.</summary>
-    public const int MaxCounted = 100;
-
-    /// <summary>Whose queue it is. If they have an account, queries need it as <c>@me</c>.</summary>
-    public Viewer Viewer { get; init; } = Viewer.Staff;
-
-    /// <summary>The accounts that were merged into the reader's. Their posts are the reader's own.</summary>
-    public IReadOnlyList<Guid> OwnParts { get; init; } = [];
-
-    /// <summary>The open reports that were written while their topic was closed to the reader, or are about their edits.</summary>
-    public IReadOnlyList<Guid> ForOthers { get; init; } = [];
-
-    /// <summary>Posts that <see cref="HeldPosts"/> leaves out.</summary>
-    public IReadOnlyList<Guid> Skipped { get; init; } = [];
-
-    private string SkippedPosts => string.Join(',', Skipped.Append(Guid.Empty).Select(id => $"0x{id:N}"));
-
-    private string ReportsForOthers => string.Join(',', ForOthers.Append(Guid.Empty).Select(id => $"0x{id:N}"));
-
-    private string OwnAccounts => string.Join(',', OwnParts.Select(id => $"0x{id:N}").Prepend("@me"));
-
-    /// <summary>
-    /// SQL for the posts that are held for review, oldest first: <c>subject_id</c>, <c>value</c> and <c>post</c>. A topic is represented by
-    /// its first post. Posts that were deleted or removed need no decision.
-    /// </summary>
-    public string HeldPosts =>
-        $"""
-            SELECT x.subject_id, x.value, x.post FROM (
-              SELECT d.id, d.subject_id, d.value, COALESCE({FirstPost.In("d.subject_id")}, d.subject_id) AS post
-              FROM decision d WHERE {Held.MayInclude("d.subject_id")} AND {Approval.IsWaiting}) x
-            WHERE {Topics.Shows(PostSql.Public.Without(PostFacts.Review | PostFacts.HeldTopic), "x.post")}
-              AND {IsModerated("x.post", "x.post")} AND x.post NOT IN ({SkippedPosts})
-            ORDER BY x.id LIMIT {MaxCounted}
-            """;
-
-    /// <summary>An SQL condition: the report <c>r</c> is open, and moderators can read its post, which can be a duplicate.</summary>
-    public string IsOpenReport =>
-        $"{Reports.MayInclude("r.id")} AND {OpenReports.Condition} AND {Topics.Shows(new(Viewer.Staff, Facts: default), "r.post_id")}"
-        + $" AND {IsModerated("r.post_id", "r.id")}";
-
-    /// <summary>SQL for the number of reported posts, held posts and applicants that the page shows.</summary>
-    public string Count =>
-        $"""
-            SELECT (SELECT COUNT(*) FROM (SELECT DISTINCT r.post_id FROM report r
-                WHERE {IsOpenReport} AND {new PostSql(Viewer.Staff, PostFacts.Duplicate).Admits("r.post_id")} LIMIT {MaxCounted}) a)
-              + (SELECT COUNT(*) FROM ({HeldPosts}) b)
-              + (SELECT COUNT(*) FROM (SELECT d.id FROM decision d
-                WHERE {Applicants.MayInclude("d.subject_id")} AND {DecisionReader.IsReaderByChoice} LIMIT {MaxCounted}) c)
-            """;
-
-    /// <summary>SQL for what <see cref="Count"/> counts: 0 for a reported post, 1 for a held one or 2 for an applicant, and an id that
-    /// stays the same while it waits.</summary>
-    public string Waiting =>
-        $"""
-            (SELECT 0, MIN(r.id) FROM report r
-                WHERE {IsOpenReport} AND {new PostSql(Viewer.Staff, PostFacts.Duplicate).Admits("r.post_id")}
-                GROUP BY r.post_id ORDER BY 2 DESC LIMIT {MaxCounted})
-            UNION ALL (SELECT 1, b.subject_id FROM ({HeldPosts}) b)
-            UNION ALL (SELECT 2, d.id FROM decision d
-                WHERE {Applicants.MayInclude("d.subject_id")} AND {DecisionReader.IsReaderByChoice} ORDER BY 2 DESC LIMIT {MaxCounted})
-            """;
-
-    /// <summary>An SQL condition: the reader gets the post, and has <see cref="Right.Review"/> for it. It is always true
-    /// for moderators of the board.</summary>
-    /// <param name="post">A column with its id: a constant, never input.</param>
-    /// <param name="row">A column with the id of the held post or the report.</param>
-    public string IsModerated(string post, string row) =>
-        Viewer.May(Right.ReadWholeQueue)
-            ? "TRUE"
-            : $"""
-                ({Topics.Shows(new(Viewer, PostFacts.Absence & ~PostFacts.Duplicate), post)} AND {row} NOT IN ({ReportsForOthers})
-                  AND (SELECT 1 FROM post theirs WHERE theirs.id = {post} AND theirs.author_id NOT IN ({OwnAccounts})
-                    AND {TopicSql.Handles(Viewer.Channels, "theirs.topic_id", row)}) IS NOT NULL)
-                """;
-}
-
-/// <summary>The subjects of one kind.</summary>
-public sealed record UndecidedIds(ImmutableHashSet<Guid> All)
-{
-    /// <summary>With more, a query is faster without their list.</summary>
-    private const int MaxListed = 2000;
-
-    /// <summary>An SQL condition that is true for all of them.</summary>
-    /// <param name="column">A constant, never input.</param>
-    public string MayInclude(string column) =>
-        All.Count switch
-        {
-            0 => "FALSE",
-            > MaxListed => "TRUE",
-            _ => $"{column} IN ({string.Join(',', All.Select(id => $"0x{id:N}"))})",
-        };
-}
-
 /// <summary>
 /// Knows what is <see cref="Undecided"/>. Rows never change, so no index separates it from all that was ever decided. The feed only notes
 /// which subjects have new rows, and the next moderator's request reads them (docs/adr/0064).
@@ -118,6 +18,8 @@ public sealed record UndecidedIds(ImmutableHashSet<Guid> All)
 public sealed class ModerationBacklog(
     BoardDatabase database,
     ChangeFeed feed,
+    TopicDirectory directory,
+    TopicRenewal renewal,
     ReadAccess access,
     EarlierReaders earlier,
     MergedAccounts merged
@@ -141,12 +43,19 @@ public sealed class ModerationBacklog(
         var all = (await _known.GetAsync(0, LoadAsync, cancel)).Undecided;
         if (viewer.May(Right.ReadWholeQueue))
             return all;
-        return new(all.Held, all.Reports, new([]), await access.SqlAsync(viewer, cancel))
+        var topics = await access.SqlAsync(viewer, cancel);
+        var reports = InChannels(all.Reports);
+        return new(InChannels(all.Held), reports, new([]), topics)
         {
+            Entries = all.Entries,
             Viewer = viewer,
             OwnParts = merged.PartsOf(viewer.Account ?? Guid.Empty),
-            ForOthers = await ForOthersAsync(all.Reports, viewer, cancel),
+            ForOthers = await ForOthersAsync(reports, viewer, cancel),
         };
+
+        UndecidedIds InChannels(UndecidedIds subjects) => new([.. subjects.All.Where(subject => MayBeThere(all.Entries[subject].Topic))]);
+
+        bool MayBeThere(Guid topic) => !directory.Known.Contains(topic) || viewer.Channels.Contains(directory.Known.ChannelOf(topic));
     }
 
     /// <summary>After <see cref="ChangeFeed.CurrentAsync"/>.</summary>
@@ -188,9 +97,13 @@ public sealed class ModerationBacklog(
     /// <param name="among">Gets a column, and returns the condition for the subjects that are read.</param>
     private static string Sql(Func<string, string> among) =>
         $"""
-            SELECT 0, d.subject_id FROM decision d WHERE {among("d.subject_id")} AND {Approval.IsWaiting}
-            UNION ALL SELECT 1, r.id FROM report r WHERE {among("r.id")} AND {Folding.Decided("r.id", DecisionProperty.Handled)} = ''
-            UNION ALL SELECT 2, d.subject_id FROM decision d WHERE {among("d.subject_id")} AND {DecisionReader.IsReaderByChoice}
+            SELECT 0, d.subject_id, d.id, d.subject_id,
+              COALESCE((SELECT p.topic_id FROM post p WHERE p.id = d.subject_id), (SELECT t.id FROM topic t WHERE t.id = d.subject_id))
+            FROM decision d WHERE {among("d.subject_id")} AND {Approval.IsWaiting}
+            UNION ALL SELECT 1, r.id, r.id, r.post_id, (SELECT p.topic_id FROM post p WHERE p.id = r.post_id)
+            FROM report r WHERE {among("r.id")} AND {Folding.Decided("r.id", DecisionProperty.Handled)} = ''
+            UNION ALL SELECT 2, d.subject_id, d.id, d.subject_id, NULL
+            FROM decision d WHERE {among("d.subject_id")} AND {DecisionReader.IsReaderByChoice}
             """;
 
     /// <summary>A moved report keeps its time, and its copy names the topic in which it was written.</summary>
@@ -209,14 +122,24 @@ public sealed class ModerationBacklog(
             WHERE {reports.MayInclude("r.id")} AND {OpenReports.Condition} AND {TopicSql.Handles(viewer.Channels, "p.topic_id", "r.id")}
             """;
         var rows = await database.ReadAsync(c => c.QueryOnce<(byte[], byte[], byte[], bool, bool)>(sql), cancel);
+        var examples = new Dictionary<Guid, Guid>();
         foreach (var (report, topic, post, mayBeInText, isInPart) in rows)
             if (
                 isInPart
-                || !await earlier.IncludeAsync(viewer, Ids.Of(topic), Ids.Of(report), seesHidden: true, cancel)
+                || !await earlier.IncludeAsync(viewer, WithSamePast(Ids.Of(topic)), Ids.Of(report), seesHidden: true, cancel)
                 || (mayBeInText && await database.ReadAsync(c => EditedWords.AreIn(c, Ids.Of(post), Ids.Of(report), own), cancel))
             )
                 found.Add(Ids.Of(report));
         return found;
+
+        // The topics without a decision have had the readers of their channel, so one of them stands for all.
+        Guid WithSamePast(Guid topic)
+        {
+            if (renewal.AsWritten(topic) is not { People: null, Channel: var channel })
+                return topic;
+            examples.TryAdd(channel, topic);
+            return examples[channel];
+        }
     }
 
     /// <summary>The cache runs one load at a time.</summary>
@@ -234,13 +157,16 @@ public sealed class ModerationBacklog(
         var sql = Sql(column => before is null ? "TRUE" : changed.MayInclude(column));
         try
         {
-            var rows = await database.ReadAsync(c => c.QueryOnce<(int Kind, byte[] Subject)>(sql));
-            var found = rows.ToLookup(row => row.Kind, row => Ids.Of(row.Subject));
-            var topics = new TopicSql(Viewer.Staff, []);
-            return new(
-                new(With(before?.Held, found[0]), With(before?.Reports, found[1]), With(before?.Applicants, found[2]), topics),
-                epoch
+            var rows = await database.ReadAsync(c =>
+                c.QueryOnce<(int Kind, byte[] Subject, byte[] Since, byte[] Post, byte[]? Topic)>(sql)
             );
+            var found = rows.ToLookup(row => row.Kind, row => Ids.Of(row.Subject));
+            var entries = (before?.Entries ?? []).RemoveRange(changed.All).ToBuilder();
+            foreach (var row in rows)
+                entries[Ids.Of(row.Subject)] = new(Ids.Of(row.Since), Ids.Of(row.Post), Ids.OrNull(row.Topic) ?? Guid.Empty);
+            var (held, reports) = (With(before?.Held, found[0]), With(before?.Reports, found[1]));
+            var undecided = new Undecided(held, reports, With(before?.Applicants, found[2]), new(Viewer.Staff, []));
+            return new(undecided with { Entries = entries.ToImmutable() }, epoch);
         }
         catch
         {

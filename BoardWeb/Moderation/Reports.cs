@@ -147,7 +147,7 @@ public sealed class Reports(
     {
         if (!viewer.May(Right.ReadWholeQueue))
             return [];
-        var isLeft = $"{(await backlog.RecentAsync(viewer, cancel)).IsOpenReport} AND {PostFamilies.WasMoved("r.post_id")}";
+        var isLeft = $"{PostFamilies.WasMoved("r.post_id")} AND {(await backlog.RecentAsync(viewer, cancel)).IsOpenReport}";
         var sql = $"SELECT r.id, r.post_id FROM report r WHERE {isLeft} ORDER BY r.id LIMIT {MaxShown}";
         var reports = await database.ReadAsync(c => c.QueryOnce<(byte[] Id, byte[] Post)>(sql, viewer.Account), cancel);
         var families = await database.ReadAsync(c => PostFamilies.Of(c, reports.Select(report => Ids.Of(report.Post))), cancel);

@@ -66,10 +66,11 @@ public sealed class PostReview(
     public async Task<List<HeldPost>> ListAsync(ClaimsPrincipal moderator, CancellationToken cancel, IReadOnlyList<Guid>? except = null)
     {
         var viewer = Viewer.Of(moderator);
-        var sql = (await backlog.CurrentAsync(viewer, cancel) with { Skipped = except ?? [] }).HeldPosts;
+        var queue = await backlog.CurrentAsync(viewer, cancel) with { Skipped = except ?? [] };
         var waiting = await database.ReadAsync(
             c =>
-                c.QueryOnce<(byte[] Subject, string Value, byte[] Post)>(sql, viewer.Account)
+                queue
+                    .ReadHeld(c)
                     .Select(w =>
                         (
                             Subject: Ids.Of(w.Subject),
@@ -136,7 +137,7 @@ public sealed class PostReview(
     )
     {
         var opening = await database.ReadAsync(c => FirstPost.Of(c, id), cancel) ?? await moving.FollowAsync(by, id, cancel);
-        if (await posts.FindAsync(opening, by, cancel) is not { } post || !by.May(Right.Review, post))
+        if (await posts.Uncounted.FindAsync(opening, by, cancel) is not { } post || !by.May(Right.Review, post))
             return (Refusal.NotFound(T["NoHeldPost"]), null);
         var author = Identity.AccountOf(by)!.Value;
         if (post.Approval is { IsDisputed: true } && id != post.Topic)

@@ -36,7 +36,8 @@ public static class PostFamilies
 
     /// <summary>An SQL condition: the post in this column has been moved away. It can have returned.</summary>
     public static string WasMoved(string post) =>
-        $"EXISTS (SELECT 1 FROM post_revision m WHERE m.post_id = {post} AND m.kind = '{RevisionKind.Delete}' AND m.body <> '')";
+        $"((SELECT 1 FROM post_revision m WHERE m.post_id = {post} AND m.kind = '{RevisionKind.Delete}' "
+        + "AND m.body <> '' LIMIT 1) IS NOT NULL)";
 
     /// <summary>The families of these posts and of all their relatives, by id. Posts that have not arrived are left out.</summary>
     public static Dictionary<Guid, PostFamily> Of(DbConnection connection, IEnumerable<Guid> posts)

@@ -19,9 +19,10 @@ public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed, Mod
     /// <summary>The maximum number of moderators of channels whose counts are kept.</summary>
     private const int MaxKnown = 1000;
 
-    private readonly Cache<Viewer, int> _known = new(MaxKnown, feed.Versions, (_, _) =>
-        feed.Versions.Of(CoreTables.Report, CoreTables.Decision, CoreTables.Post, CoreTables.PostRevision, CoreTables.Participant)
-    );
+    private readonly Cache<Viewer, Counted> _known = new(MaxKnown, feed.Versions, (_, known) => known.VersionIn(feed.Versions))
+    {
+        ChecksOnce = true,
+    };
 
     /// <summary>Null for users who cannot moderate, and if the database does not answer.</summary>
     public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
@@ -30,14 +31,30 @@ public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed, Mod
     private async ValueTask<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
         var viewer = user.May(Right.ReadWholeQueue) ? Viewer.Staff : Viewer.Of(user);
-        return await _known.GetAsync(viewer, () => ReadAsync(viewer), cancel) + (await messages.UnreadAsync(user, cancel)).Count;
+        var counted = await _known.GetAsync(viewer, () => ReadAsync(viewer), cancel);
+        return counted.Number + (await messages.UnreadAsync(user, cancel)).Count;
     }
 
-    private async Task<int> ReadAsync(Viewer viewer)
+    private async Task<Counted> ReadAsync(Viewer viewer)
     {
         var undecided = await backlog.RecentAsync(viewer, CancellationToken.None);
         if (undecided is { Held.All.IsEmpty: true, Reports.All.IsEmpty: true, Applicants.All.IsEmpty: true })
-            return 0;
-        return await database.ReadAsync(c => c.QueryOnce<int>(undecided.Count, viewer.Account)[0]);
+            return new(0, [], []);
+        var (number, examined) = await database.ReadAsync(undecided.Count);
+        return new(number, examined.ConvertAll(entry => entry.Post), examined.ConvertAll(entry => entry.Topic));
+    }
+
+    /// <param name="Posts">Those that were checked. Other posts do not change the number.</param>
+    /// <param name="Topics">Their topics. For an unknown one it has the empty id, whose version is that of the whole table.</param>
+    private sealed record Counted(int Number, List<Guid> Posts, List<Guid> Topics)
+    {
+        public long VersionIn(Versions versions) =>
+            Math.Max(
+                versions.Of(CoreTables.Report, CoreTables.Decision),
+                Math.Max(
+                    versions.OfAny(Posts, CoreTables.Post, CoreTables.PostRevision),
+                    versions.OfAny(Topics, CoreTables.Topic, CoreTables.Participant)
+                )
+            );
     }
 }
