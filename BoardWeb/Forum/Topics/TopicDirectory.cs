@@ -34,8 +34,8 @@ public sealed class TopicDirectory(
     private const int ReadAtOnce = 2000,
         ListedAtOnce = 500;
 
-    /// <summary>How many such queries run at the same time at the start. No page needs the server yet.</summary>
-    private const int QueriesAtStart = 3;
+    /// <summary>How many such queries run at the same time. Pages wait for them anyway.</summary>
+    private const int QueriesAtOnce = 3;
 
     private readonly TopicEntryReader _entries = new(groups.Known, dates);
     private readonly PostJournal _journal = new(feed.Versions);
@@ -159,7 +159,8 @@ public sealed class TopicDirectory(
         {
             if (!changed.Contains(topic.Key) && topic.Where(p => p.IsLive).MaxBy(p => dates.Of(p.Id)) is { } latest)
                 Known.AddPost(topic.Key, dates.Of(latest.Id), latest.Author);
-            if (topic.Any(p => late.Contains(p.Id)))
+            // A post that is live but not public is a duplicate. Its original can have just arrived.
+            if (topic.Any(p => late.Contains(p.Id) || p is { IsLive: true, IsPublic: false }))
                 feed.Versions.Add(CoreTables.Topic, topic.Key);
             feed.Versions.Add(CoreTables.Post, topic.Key, Known.ChannelOf(topic.Key));
         }
@@ -177,7 +178,7 @@ public sealed class TopicDirectory(
         if (feed.Rows is null)
         {
             FirstReset = NextReset;
-            var options = new ParallelOptions { MaxDegreeOfParallelism = QueriesAtStart, CancellationToken = cancel };
+            var options = new ParallelOptions { MaxDegreeOfParallelism = QueriesAtOnce, CancellationToken = cancel };
             await Parallel.ForEachAsync(AllIdsAsync(cancel), options, async (ids, _) => await ReadAsync(ids, isRange: true));
             await Posts.ReadAllAsync((read, _) => read(), cancel);
         }
@@ -204,8 +205,16 @@ public sealed class TopicDirectory(
         async Task ReadOfAsync(HashSet<Guid> accounts)
         {
             var reported = await database.ReadAsync(c => ReportedConversations.DependingOn(c, accounts), cancel);
-            await ReadAsync(Known.DependingOn(accounts).Union(reported));
-            await Posts.ReadAsync(Posts.By(accounts), cancel);
+            await Task.WhenAll(ReadAsync(Known.DependingOn(accounts).Union(reported)), Posts.ReadAsync(Posts.By(accounts), cancel));
+            foreach (var begun in Known.BegunBy(accounts).Chunk(ReadAtOnce))
+            {
+                HashSet<Guid> removed = [.. await database.ReadAsync(c => TopicEntryReader.RemovedAmong(c, begun), cancel)];
+                foreach (var topic in begun)
+                {
+                    Known.SetRemoved(topic, removed.Contains(topic));
+                    feed.Versions.Add(CoreTables.Topic, topic);
+                }
+            }
         }
     }
 
@@ -214,22 +223,34 @@ public sealed class TopicDirectory(
     internal async Task ReadAsync(IEnumerable<Guid> topics, bool isRange = false)
     {
         MemoryBudget.MakeRoomFor(Known.Count);
-        foreach (var some in topics.Chunk(isRange ? ReadAtOnce : ListedAtOnce))
-            try
+        foreach (var parts in topics.Chunk(isRange ? ReadAtOnce : ListedAtOnce).Chunk(QueriesAtOnce))
+        {
+            var found = await Task.WhenAll(parts.Select(some => EntriesAsync(some, isRange)));
+            var entries = new TopicEntries([.. found.SelectMany(part => part.Entries)], await database.ReadAsync(_entries.ReadChannels));
+            foreach (var topic in entries.Replace(found.SelectMany(part => part.Asked), Known))
+                feed.Versions.Add(CoreTables.Topic, topic);
+        }
+    }
+
+    /// <returns>Also the topics that were asked for, without those that cannot be read.</returns>
+    private async Task<(Guid[] Asked, List<TopicEntry> Entries)> EntriesAsync(Guid[] some, bool isRange)
+    {
+        try
+        {
+            return (some, await database.ReadAsync(c => isRange ? _entries.Between(c, some.Min(), some.Max()) : _entries.Of(c, some)));
+        }
+        catch (Exception e) when (e is not (DatabaseUnavailableException or DbException or TimeoutException or ObjectDisposedException))
+        {
+            if (some.Length == 1)
             {
-                var found = await database.ReadAsync(c => isRange ? _entries.Between(c, some.Min(), some.Max()) : _entries.Of(c, some));
-                foreach (var topic in found.Replace(some, Known))
-                    feed.Versions.Add(CoreTables.Topic, topic);
+                log.LogError(e, "Topic {Topic} cannot be read and is left out", some[0]);
+                return ([], []);
             }
-            catch (Exception e) when (e is not (DatabaseUnavailableException or DbException or TimeoutException or ObjectDisposedException))
-            {
-                // Smaller and smaller parts, so that only the invalid topic is left out.
-                if (some.Length == 1)
-                    log.LogError(e, "Topic {Topic} cannot be read and is left out", some[0]);
-                else
-                    foreach (var half in some.Chunk((some.Length + 1) / 2))
-                        await ReadAsync(half, isRange);
-            }
+            // Smaller and smaller parts, so that only the invalid topic is left out.
+            var first = await EntriesAsync(some[..(some.Length / 2)], isRange);
+            var second = await EntriesAsync(some[(some.Length / 2)..], isRange);
+            return ([.. first.Asked, .. second.Asked], [.. first.Entries, .. second.Entries]);
+        }
     }
 
     internal async IAsyncEnumerable<List<Guid>> AllIdsAsync([EnumeratorCancellation] CancellationToken cancel)

@@ -17,7 +17,7 @@ internal sealed record ChannelEntries(
     Dictionary<Guid, ChannelAudience> Moderators
 );
 
-/// <summary>The result of <see cref="TopicEntryReader"/>.</summary>
+/// <summary>What <see cref="TopicEntryReader"/> has read.</summary>
 /// <param name="Channels">They are read last and set first, so that a topic in a new private channel is never public.</param>
 internal sealed record TopicEntries(List<TopicEntry> Topics, ChannelEntries Channels)
 {
@@ -46,12 +46,21 @@ internal sealed class TopicEntryReader(GroupTable groups, RowDates dates)
         DecisionProperty.Title,
     ];
 
-    public TopicEntries Of(DbConnection connection, IEnumerable<Guid> topics) =>
+    public List<TopicEntry> Of(DbConnection connection, IEnumerable<Guid> topics) =>
         Read(connection, "IN @topics", new(new { topics = topics.Select(Ids.Bytes).ToList() }));
 
     /// <summary>All topics from <paramref name="first"/> to <paramref name="last"/>. This is faster than a list of their ids.</summary>
-    public TopicEntries Between(DbConnection connection, Guid first, Guid last) =>
+    public List<TopicEntry> Between(DbConnection connection, Guid first, Guid last) =>
         Read(connection, "BETWEEN @first AND @last", new(new { first = Ids.Bytes(first), last = Ids.Bytes(last) }));
+
+    /// <summary>Those of these topics that are <see cref="TopicEntry.IsRemoved"/>.</summary>
+    public static List<Guid> RemovedAmong(DbConnection connection, IEnumerable<Guid> topics) =>
+        connection
+            .QueryOnce<byte[]>(
+                $"SELECT t.id FROM topic t WHERE t.id IN ({string.Join(',', topics.Select(id => $"0x{id:N}"))}) "
+                    + $"AND NOT {Removal.Spares("t")}"
+            )
+            .ConvertAll(Ids.Of);
 
     public ChannelEntries ReadChannels(DbConnection connection)
     {
@@ -85,7 +94,7 @@ internal sealed class TopicEntryReader(GroupTable groups, RowDates dates)
     }
 
     /// <param name="isWanted">The SQL that follows the id of a topic in a condition.</param>
-    private TopicEntries Read(DbConnection connection, string isWanted, DynamicParameters parameters)
+    private List<TopicEntry> Read(DbConnection connection, string isWanted, DynamicParameters parameters)
     {
         parameters.AddDynamicParams(new { Properties });
         var rows = connection
@@ -178,8 +187,8 @@ internal sealed class TopicEntryReader(GroupTable groups, RowDates dates)
             .Except(found.Select(t => t.Id))
             .ToList();
         if (duplicates.Count > 0)
-            found.AddRange(Of(connection, duplicates).Topics);
-        return new(found, ReadChannels(connection));
+            found.AddRange(Of(connection, duplicates));
+        return found;
 
         bool Is(Guid topic, string property) => decided.GetValueOrDefault((topic, property)) == DecisionProperty.Yes;
     }

@@ -129,16 +129,26 @@ public sealed class TopicTable
             return [.. _topics.Keys];
     }
 
-    /// <summary>The topics whose entries can change with a <see cref="Data.Removal"/> of these accounts.</summary>
+    /// <summary>The topics whose latest or waiting posts can change with a <see cref="Data.Removal"/> of these accounts.</summary>
     public List<Guid> DependingOn(IReadOnlySet<Guid> accounts)
     {
         lock (_gate)
-            return
-            [
-                .. _topics
-                    .Values.Where(t => accounts.Contains(t.Author) || accounts.Contains(t.LatestAuthor) || t.Skipped.Any(accounts.Contains))
-                    .Select(t => t.Id),
-            ];
+            return [.. _topics.Values.Where(t => accounts.Contains(t.LatestAuthor) || t.Skipped.Any(accounts.Contains)).Select(t => t.Id)];
+    }
+
+    /// <summary>The topics that these accounts have begun.</summary>
+    public List<Guid> BegunBy(IReadOnlySet<Guid> accounts)
+    {
+        lock (_gate)
+            return [.. _topics.Values.Where(t => accounts.Contains(t.Author)).Select(t => t.Id)];
+    }
+
+    /// <summary>Updates <see cref="TopicEntry.IsRemoved"/> of a known topic.</summary>
+    public void SetRemoved(Guid topic, bool isRemoved)
+    {
+        lock (_gate)
+            if (_topics.TryGetValue(topic, out var known))
+                Replace(known, known with { IsRemoved = isRemoved });
     }
 
     /// <inheritdoc cref="TopicEntry.IsListed"/>
