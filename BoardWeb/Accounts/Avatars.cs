@@ -44,7 +44,7 @@ public sealed class Avatars(BoardDatabase database, DecisionReader decisions) : 
 
     public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
-        if (changes.Any(c => c.Table == CoreTables.ImportNote))
+        if (changes.Any(c => c.IsImport))
             return ResetAsync(cancel);
         var choices = changes.Where(c => c.Table == CoreTables.Decision && Properties.Contains(c.TextIn("property")));
         return ReadAsync(choices.Select(c => c.IdIn("subject_id")), cancel);

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Publishing.Moves;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -28,7 +29,7 @@ public sealed class MovedReaders(
     RowDates dates
 )
 {
-    /// <summary>The number of accounts in one query. They need up to twice as many rows in one transaction.</summary>
+    /// <summary>The number of accounts in one query.</summary>
     private const int AtOnce = 1000;
 
     internal static readonly string Levels = $"""
@@ -48,24 +49,27 @@ public sealed class MovedReaders(
     {
         await waiting.SaveWaitingAsync();
         var (move, coverage) = (new Move(from, existing, target, moved), arrived.Now());
+        var subject = existing is null ? target : MovedMarks.SubjectOf(target);
+        List<Func<Guid, NewRow>> rows = [];
         for (var last = Guid.Empty; await database.ReadAsync(c => AccountsAfter(c, last), cancel) is [.., var end] some; last = Ids.Of(end))
         {
             var limits = await LimitsAsync(some, from.Id, cancel);
             var (marks, choices) = await database.ReadAsync(c => (MarksOf(c, some, move, limits), ChoicesOf(c, some, move)), cancel);
             var levels = await LevelsAsync(choices, marks.ToDictionary(m => m.Account, m => m.UpTo), move, cancel);
-            if (marks.Count + levels.Count == 0)
-                continue;
-            var subject = existing is null ? target : MovedMarks.SubjectOf(target);
-            // The note outdates all caches, which know no moved mark by its topic.
-            await writes.WriteAsync(
-                new(next =>
-                    [
-                        .. marks.Select(m => arrived.RowOf(next(), m.Account, subject, coverage.To(m.UpTo))),
-                        .. levels,
-                        new NewImportNote(next(), target),
-                    ]
-                )
-            );
+            if (rows.Count + marks.Count + levels.Count > MoveWriter.MaxRows)
+                await SaveAsync();
+            rows.AddRange(marks.Select(m => (Func<Guid, NewRow>)(id => arrived.RowOf(id, m.Account, subject, coverage.To(m.UpTo)))));
+            rows.AddRange(levels.Select(level => (Func<Guid, NewRow>)(_ => level)));
+        }
+        if (rows.Count > 0)
+            await SaveAsync();
+
+        // The note outdates all caches, which know no moved mark by its topic. So the transactions are few and large.
+        Task SaveAsync()
+        {
+            var saved = rows;
+            rows = [];
+            return writes.WriteAsync(new(next => [.. saved.Select(row => row(next())), new NewImportNote(next(), target)]));
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Changes;
@@ -9,6 +10,9 @@ namespace Connect.BoardWeb.Data.Changes;
 /// <param name="Values">Those of <see cref="Table.Followed"/>. NULL is empty.</param>
 public sealed record RowChange(Table Table, long Origin, Guid Id, byte[][] Values)
 {
+    /// <summary>It is a note on imported rows of any kind. A move has notes too, but adds only posts and what belongs to them.</summary>
+    public bool IsImport => Table == CoreTables.ImportNote && NewImportNote.IsOfImport(Id, IdIn("topic_id"));
+
     /// <summary>The id in a followed column; the empty id if there is none.</summary>
     public Guid IdIn(string column) => ValueIn(column) is { Length: 16 } bytes ? Ids.Of(bytes) : Guid.Empty;
 

@@ -61,6 +61,17 @@ public sealed class ClosedAccounts(BoardDatabase database)
             cancel
         );
 
+    /// <summary>True if one of these topics has a post by one of these authors that is not erased.</summary>
+    public Task<bool> HavePostsLeftAsync(IEnumerable<Guid> authors, IEnumerable<Guid> topics, CancellationToken cancel) =>
+        database.ReadAsync(
+            c =>
+                c.QueryOnce<byte[]>(
+                    $"SELECT x.id FROM post x WHERE x.topic_id IN @topics AND x.author_id IN @authors AND {IsLeft} LIMIT 1",
+                    new { authors = authors.Select(Ids.Bytes), topics = topics.Select(Ids.Bytes) }
+                ).Count > 0,
+            cancel
+        );
+
     /// <summary>The rows of these authors, for one part of the table after the other.</summary>
     /// <param name="which">An SQL condition for the rows <c>x</c>.</param>
     public async IAsyncEnumerable<List<(Guid Id, Guid Author)>> FindAsync(

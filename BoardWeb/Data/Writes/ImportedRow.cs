@@ -16,7 +16,7 @@ public sealed record ImportedRow(Guid Id, Table Table, object?[] Values) : NewRo
 }
 
 /// <summary>Tells all boards about imported rows, which the change feed does not find.</summary>
-/// <param name="Topic">A topic that they change; the empty id if there is none.</param>
+/// <param name="Topic">A topic that they change; the empty id if they can change anything.</param>
 public sealed record NewImportNote(Guid Id, Guid Topic) : NewRow(Id, CoreTables.ImportNote, [Topic])
 {
     /// <summary>The <see cref="IdMarks"/> of a note that stands for only one decision on its topic: one with an effect, or one for the
@@ -26,6 +26,9 @@ public sealed record NewImportNote(Guid Id, Guid Topic) : NewRow(Id, CoreTables.
 
     /// <summary>The mark for a topic to which an import adds posts, or rows that their readers see.</summary>
     public const byte OfImport = 0x73;
+
+    /// <summary>Each import has such a note. The others are about copies in their topic, as after a move.</summary>
+    public static bool IsOfImport(Guid id, Guid topic) => topic == Guid.Empty || IdMarks.Of(id) is OfImport;
 
     public static bool IsOfDecision(Table table, Guid id) => table == CoreTables.ImportNote && IdMarks.Of(id) is OfEffect or OfRecord;
 }

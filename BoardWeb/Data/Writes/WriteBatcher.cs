@@ -778,7 +778,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
                 rows = [.. write.Rows(() => Last = next())];
             } while (Last < Made && ids.Next() < Made); // the clock was set back meanwhile
             _ids = rows.ConvertAll(row => row.Id);
-            if (rows.Exists(r => r.IsImported) && !rows.Exists(r => r is NewImportNote))
+            var isImport = write.Actor.Job == Actor.Import;
+            var hasNote = rows.Exists(r => r is NewImportNote note && (!isImport || NewImportNote.IsOfImport(note.Id, note.Topic)));
+            if (!hasNote && rows.Exists(r => r.IsImported))
                 rows.Add(new NewImportNote(ids.Next(), Guid.Empty));
             if (IsAhead)
                 rows.AddRange([.. NotesOn(rows, ids)]);

@@ -46,7 +46,7 @@ public sealed class RemainsWatch(
             await ResetAsync(cancel);
         if (_closed.Count == 0)
             return;
-        if (changes.Any(MayRemain))
+        if (changes.Any(MayRemain) || await HasCopiedPostsAsync(changes, cancel))
             Want();
         foreach (var rows in changes.Where(RemainsIfOwn).GroupBy(c => c.Table, c => c.Id))
             if (await accounts.HaveWrittenAsync(rows.Key, rows, cancel))
@@ -62,6 +62,12 @@ public sealed class RemainsWatch(
 
     protected override Task WorkAsync(CancellationToken cancel) => remains.EraseAsync(null, cancel);
 
+    /// <summary>A move on another node can copy a post before its erasure has arrived there.</summary>
+    private async Task<bool> HasCopiedPostsAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel) =>
+        changes.Where(c => c.Table == CoreTables.ImportNote).Select(c => c.IdIn("topic_id")).Distinct().ToList() is [_, ..] topics
+        && _closed.Where(account => account.Value).Select(account => account.Key).ToList() is [_, ..] erasing
+        && await accounts.HavePostsLeftAsync(erasing, topics, cancel);
+
     private static string? PropertyOf(RowChange change) => change.Table == CoreTables.Decision ? change.TextIn("property") : null;
 
     /// <summary>The feed does not name their authors. Collections with a colon are the board's own: galleries and rides.</summary>
@@ -72,7 +78,7 @@ public sealed class RemainsWatch(
 
     /// <summary>Files are not followed. They come with a post, a picture, or the choice of an avatar.</summary>
     private bool MayRemain(RowChange change) =>
-        change.Table == CoreTables.ImportNote
+        change.IsImport
         || (change.Table == CoreTables.Post && _closed.GetValueOrDefault(change.IdIn("author_id")))
         || (change.Table == CoreTables.Decision && _closed.ContainsKey(change.IdIn("subject_id")))
         || PropertyOf(change) == AccountProperty.Merged;

@@ -64,7 +64,7 @@ public sealed class GroupTitles(GroupDirectory groups, BoardDatabase database, D
 
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
-        if (changes.Any(c => c.Table == CoreTables.ImportNote))
+        if (changes.Any(c => c.IsImport))
         {
             await ResetAsync(cancel);
             return;

@@ -102,7 +102,7 @@ public sealed class MemberDirectory(
 
     /// <summary>Imported rows do not come through the feed, and a group can arrive or be restored after its members.</summary>
     private static bool MayChangeAll(RowChange change) =>
-        change.Table == CoreTables.ImportNote
+        change.IsImport
         || (change.Table == CoreTables.Decision && DecisionKinds.Of(change.TextIn("property"))?.Name == ProviderKinds.OfRequirements)
         || (change.Table == CoreTables.Decision && change.TextIn("property") is GroupProperty.Name or GroupProperty.Deleted);
 

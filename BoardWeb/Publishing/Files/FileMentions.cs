@@ -19,6 +19,8 @@ public sealed class FileMentions(BoardDatabase database, ChangeFeed feed) : IPro
     /// <summary>The maximum number of hints, about 150 bytes each. The oldest are kept, because new uses are recorded.</summary>
     private const int MaxHints = 500_000;
 
+    private const string NamesFile = "body LIKE '%/f/%'";
+
     private static readonly Table[] Searched = [CoreTables.Post, CoreTables.PostRevision, CoreTables.Document];
 
     private readonly Lock _gate = new();
@@ -28,11 +30,18 @@ public sealed class FileMentions(BoardDatabase database, ChangeFeed feed) : IPro
     /// <summary>Texts with higher ids may not have been read. The empty id stands for all, also the old ones of imports.</summary>
     private Guid _unread;
 
+    /// <summary>The topics that have got texts with old ids, as by a move.</summary>
+    private HashSet<Guid> _unreadTopics = [];
+
     public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
         foreach (var text in changes.Where(c => Searched.Contains(c.Table)))
             MarkUnread(Uuid7.LowestAt(Uuid7.TimeOf(text.Id)));
-        return changes.Any(c => c.Table == CoreTables.ImportNote) ? ResetAsync(cancel) : Task.CompletedTask;
+        if (changes.Any(c => c.IsImport))
+            return ResetAsync(cancel);
+        lock (_gate)
+            _unreadTopics.UnionWith(changes.Where(c => c.Table == CoreTables.ImportNote).Select(c => c.IdIn("topic_id")));
+        return Task.CompletedTask;
     }
 
     public Task ResetAsync(CancellationToken cancel)
@@ -85,57 +94,86 @@ public sealed class FileMentions(BoardDatabase database, ChangeFeed feed) : IPro
     private async Task<Search> SearchAsync()
     {
         Guid unread;
+        HashSet<Guid> topics;
         lock (_gate)
-            (unread, _unread) = (_unread, Guid.AllBitsSet);
+            (unread, _unread, topics, _unreadTopics) = (_unread, Guid.AllBitsSet, _unreadTopics, []);
         try
         {
-            return _last = await SearchAsync(unread, unread == Guid.Empty ? null : _last);
+            return _last = unread == Guid.Empty ? await SearchAsync(unread, [], null) : await SearchAsync(unread, topics, _last);
         }
         catch
         {
             MarkUnread(unread);
+            lock (_gate)
+                _unreadTopics.UnionWith(topics);
             throw;
         }
     }
 
-    private async Task<Search> SearchAsync(Guid unread, Search? earlier)
+    private async Task<Search> SearchAsync(Guid unread, HashSet<Guid> topics, Search? earlier)
     {
         var hints = earlier?.All ?? [];
         foreach (var table in Searched)
-            for (byte[]? after = Ids.Bytes(unread); after is not null && hints.Count < MaxHints; )
-            {
-                (var texts, after) = await database.ReadAsync(c => Texts(c, table, after));
-                foreach (var text in texts.TakeWhile(_ => hints.Count < MaxHints))
-                    hints.UnionWith(FileAddress.In(text.Body, int.MaxValue).Select(file => text.Hint with { File = file }));
-            }
+            await AddAsync(unread, (c, after) => Texts(c, table, after));
+        foreach (var topic in topics)
+            await AddAsync(Guid.Empty, (c, after) => TextsIn(c, topic, after));
         return hints.Count == earlier?.Count ? earlier : new(Of(isDocument: false), Of(isDocument: true), hints.Count, hints);
 
         ILookup<Guid, Hint> Of(bool isDocument) => hints.Where(h => (h.Collection.Length > 0) == isDocument).ToLookup(h => h.File);
+
+        async Task AddAsync(Guid start, Func<DbConnection, byte[], Part> read)
+        {
+            for (byte[]? after = Ids.Bytes(start); after is not null && hints.Count < MaxHints; )
+            {
+                (var texts, after) = await database.ReadAsync(c => read(c, after));
+                foreach (var text in texts.TakeWhile(_ => hints.Count < MaxHints))
+                    hints.UnionWith(FileAddress.In(text.Body, int.MaxValue).Select(file => text.Hint with { File = file }));
+            }
+        }
     }
 
-    private static (List<(Hint Hint, string Body)> Texts, byte[]? Last) Texts(DbConnection connection, Table table, byte[] after)
+    private static Part Texts(DbConnection connection, Table table, byte[] after)
     {
         var last = connection.QueryFirstOrDefault<byte[]?>(
             $"SELECT id FROM {table} WHERE id > @after ORDER BY id LIMIT 1 OFFSET {RowsAtOnce - 1}",
             new { after }
         );
+        return new(Read(connection, table, $"id > @after {(last is null ? "" : "AND id <= @last")}", new { after, last }), last);
+    }
+
+    /// <summary>All versions of the next posts of a topic.</summary>
+    private static Part TextsIn(DbConnection connection, Guid topic, byte[] after)
+    {
+        var posts = connection.QueryOnce<(byte[] Id, bool HasFile)>(
+            $"SELECT id, {NamesFile} FROM post FORCE INDEX (by_topic) "
+                + $"WHERE topic_id = @topic AND id > @after ORDER BY id LIMIT {RowsAtOnce}",
+            new { topic = Ids.Bytes(topic), after }
+        );
+        return new(
+            [.. Of(CoreTables.Post, "id", posts.FindAll(post => post.HasFile)), .. Of(CoreTables.PostRevision, "post_id", posts)],
+            posts.Count < RowsAtOnce ? null : posts[^1].Id
+        );
+
+        List<(Hint, string)> Of(Table table, string column, List<(byte[] Id, bool HasFile)> some) =>
+            some.Count == 0 ? [] : Read(connection, table, $"{column} IN @ids", new { ids = some.ConvertAll(post => post.Id) });
+    }
+
+    private static List<(Hint Hint, string Body)> Read(DbConnection connection, Table table, string which, object values)
+    {
         // All revisions of a document share one hint.
         var place =
             table == CoreTables.Document
                 ? "author_id, author_id, collection, doc_key"
                 : $"{(table == CoreTables.Post ? "id" : "post_id")}, id, '', ''";
-        var texts = connection.Query<(byte[] Author, byte[] Post, byte[] Id, string Collection, string Key, string Body)>(
-            $"""
-            SELECT author_id, {place}, LEFT(body, {PostRules.MaxBodyBytes}) FROM {table}
-            WHERE id > @after {(last is null ? "" : "AND id <= @last")} AND body LIKE '%/f/%'
-            """,
-            new { after, last }
+        var texts = connection.QueryOnce<(byte[] Author, byte[] Post, byte[] Id, string Collection, string Key, string Body)>(
+            $"SELECT author_id, {place}, LEFT(body, {PostRules.MaxBodyBytes}) FROM {table} WHERE {which} AND {NamesFile}",
+            values
         );
-        return (
-            [.. texts.Select(t => (new Hint(default, Ids.Of(t.Author), Ids.Of(t.Post), Ids.Of(t.Id), t.Collection, t.Key), t.Body))],
-            last
-        );
+        return texts.ConvertAll(t => (new Hint(default, Ids.Of(t.Author), Ids.Of(t.Post), Ids.Of(t.Id), t.Collection, t.Key), t.Body));
     }
+
+    /// <param name="Last">The id after which the next part begins; null at the end.</param>
+    private sealed record Part(List<(Hint Hint, string Body)> Texts, byte[]? Last);
 
     private sealed record Hint(Guid File, Guid Author, Guid Post, Guid Text, string Collection, string Key);
 
