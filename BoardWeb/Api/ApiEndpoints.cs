@@ -271,7 +271,7 @@ public static class ApiEndpoints
 
     /// <param name="change">The first row that it writes is the new version.</param>
     private static async Task<IResult> ChangeAsync(Guid id, ApiCall call, PostReader posts, Func<PostView, Task<Outcome>> change) =>
-        await posts.FindAsync(id, call.User, call.Cancel) is { } post
+        await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is { } post
             ? call.Done(await change(post), $"/p/{post.Id}", result => new PostChanged(
                 post.Id,
                 result.Ids is [var version, ..] ? version : post.Version,

@@ -163,7 +163,7 @@ internal static class ModerationEndpoints
 
     private static async Task<IResult> CreateReport(Guid id, ReasonBody body, ApiCall call, PostReader posts, Reports reports)
     {
-        if (await posts.FindAsync(id, call.User, call.Cancel) is not { } post)
+        if (await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is not { } post)
             return NoPost();
         var outcome = await reports.ReportAsync(call.User, post, body.Reason, call.Cancel);
         return call.Created(outcome, null, result => new ReportCreated(result.Existing ?? result.Ids[0], call.Node, result.Copies));

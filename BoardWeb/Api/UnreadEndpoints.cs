@@ -17,7 +17,7 @@ internal static class UnreadEndpoints
 
     private static async Task<IResult> MarkAsync(Guid id, ApiCall call, PostReader posts, UnreadMarkWriter marks)
     {
-        if (await posts.FindAsync(id, call.User, call.Cancel) is not { } post)
+        if (await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is not { } post)
             return NoPost();
         var outcome = await marks.MarkAsync(call.Me, post, call.Cancel);
         return call.Done(outcome, null, result => new NotificationsChanged(post.Topic, call.Node, result.Copies));

@@ -89,7 +89,7 @@ public sealed class DecisionUndoing(
     {
         List<Guid> subjects = [.. current.Select(c => c.Decision.Subject).Distinct()];
         var ofTopics = (await topics.FindAsync(subjects, user, cancel)).ToDictionary(topic => topic.Id);
-        var ofPosts = await posts.FindAsync(subjects, user, cancel);
+        var ofPosts = await posts.Uncounted.FindAsync(subjects, user, cancel);
         var people = (await accounts.FindAsync(subjects, cancel)).ToDictionary(account => account.Id);
         foreach (var (decision, before) in current)
         {

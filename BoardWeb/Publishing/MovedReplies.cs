@@ -22,7 +22,7 @@ public sealed class MovedReplies(TopicReader topics, PostReader posts, MovedPlac
             return null;
         if (
             inReplyTo is { } answered
-            && await posts.FindAsync(answered, Identity.Staff, cancel) is { State.Deleted.Other: not null } old
+            && await posts.Uncounted.FindAsync(answered, Identity.Staff, cancel) is { State.Deleted.Other: not null } old
             && old.Topic == id
             && await places.FindShownAsync(answered, user, cancel) is { } post
             && await topics.FindAsync(post.Topic, user, cancel) is { } there

@@ -195,7 +195,7 @@ public sealed class PostMoving(
     {
         id = await places.FindMovedAsync(id, cancel) ?? id;
         if (
-            await posts.FindAsync(id, user, cancel) is not { IsHeld: true, IsForModerators: false } post
+            await posts.Uncounted.FindAsync(id, user, cancel) is not { IsHeld: true, IsForModerators: false } post
             || await topics.FindAsync(post.Topic, user, cancel) is not { IsMergedByEarlierRelease: true } topic
             || await places.FindMergesAsync(topic.Id, cancel) is not [.., var into]
         )
@@ -224,7 +224,7 @@ public sealed class PostMoving(
         foreach (var some in gone.Chunk(PostReader.MaxMissed))
         {
             var ids = Array.ConvertAll(some, post => post.State.Deleted!.Other!.Value);
-            var copies = await posts.FindAsync(ids, user, cancel);
+            var copies = await posts.Uncounted.FindAsync(ids, user, cancel);
             foreach (var (post, id) in some.Zip(ids))
                 if (copies.TryGetValue(id, out var copy) && !copy.IsDeleted)
                     found.Add((post, copy));
@@ -267,12 +267,12 @@ public sealed class PostMoving(
         if (chosen is not null)
         {
             foreach (var some in chosen.Distinct().Chunk(PostReader.MaxMissed))
-                found.AddRange((await posts.FindAsync(some, user, cancel)).Values.Where(p => p.Topic == topic.Id && fits(p)));
+                found.AddRange((await posts.Uncounted.FindAsync(some, user, cancel)).Values.Where(p => p.Topic == topic.Id && fits(p)));
             return [.. found.OrderBy(p => p.Id)];
         }
         for (Guid? last = null; found.Count <= MaxPosts; )
         {
-            var page = await posts.AfterAsync(topic.Id, last, PostReader.MaxMissed, user, cancel);
+            var page = await posts.Uncounted.AfterAsync(topic.Id, last, PostReader.MaxMissed, user, cancel);
             found.AddRange(page.Where(fits));
             if (page.Count < PostReader.MaxMissed)
                 break;

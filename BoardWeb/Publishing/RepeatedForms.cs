@@ -62,7 +62,7 @@ public sealed class RepeatedForms(BoardDatabase database, TopicReader topics, Po
             if (
                 topic.Title == title
                 && topic.State.All.All(d => d.Property == DecisionProperty.Review)
-                && await posts.AfterAsync(topic.Id, null, 1, viewer, cancel) is [var first]
+                && await posts.Uncounted.AfterAsync(topic.Id, null, 1, viewer, cancel) is [var first]
                 && first.State == PostState.AsWritten
                 && AreEqual(first.Body, body)
             )

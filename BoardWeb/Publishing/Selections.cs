@@ -188,11 +188,11 @@ public sealed class Selections(
         List<(Guid Id, Guid Author)> found =
         [
             .. (await topics.FindAsync(ids, user, cancel)).Select(topic => (topic.Id, topic.AuthorId)),
-            .. (await posts.FindAsync(ids, user, cancel)).Values.Select(post => (post.Id, post.AuthorId)),
+            .. (await posts.Uncounted.FindAsync(ids, user, cancel)).Values.Select(post => (post.Id, post.AuthorId)),
         ];
         // The last editor of a shared post can have added the spam, or taken it out.
         var openings = await database.ReadAsync(c => FirstPost.Of(c, ids), cancel);
-        foreach (var post in (await posts.FindAsync([.. ids.Union(openings)], user, cancel)).Values)
+        foreach (var post in (await posts.Uncounted.FindAsync([.. ids.Union(openings)], user, cancel)).Values)
             if (post.Contribution is { } edit)
                 return Refusal.Invalid("ids", T["Selection.SharedPost", edit.By, post.Author]);
         var authors = await accounts.WithMergedAsync(found.Select(f => f.Author), cancel);
@@ -207,7 +207,7 @@ public sealed class Selections(
     }
 
     private async Task<Dictionary<Guid, PostView>> ModeratedAsync(List<Guid> ids, Viewer viewer, CancellationToken cancel) =>
-        (await posts.FindAsync(ids, viewer, cancel)).Where(post => viewer.May(Right.OverruleDeletion, post.Value)).ToDictionary();
+        (await posts.Uncounted.FindAsync(ids, viewer, cancel)).Where(post => viewer.May(Right.OverruleDeletion, post.Value)).ToDictionary();
 
     private static Refusal? Missing(List<Guid> ids, IEnumerable<Guid> found) =>
         ids.Except(found).ToList() is [var first, ..] ? Refusal.Invalid("ids", T["Selection.NotFound", first]) : null;

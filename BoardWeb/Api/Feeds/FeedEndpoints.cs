@@ -83,7 +83,7 @@ public static class FeedEndpoints
         if (await topics.FindAsync(topic, Identity.Guest, cancel) is not { } found)
             return Results.NotFound();
         var root = RootOf(context, settings);
-        var last = (await posts.PageAsync(found.Id, PageFrom.End, null, Identity.Guest, cancel)).Posts;
+        var last = (await posts.Uncounted.PageAsync(found.Id, PageFrom.End, null, Identity.Guest, cancel)).Posts;
         return Atom(
             root,
             $"/t/{found.Id}",
@@ -113,7 +113,7 @@ public static class FeedEndpoints
         var first = await services
             .GetRequiredService<BoardDatabase>()
             .ReadAsync(c => FirstPost.Of(c, [.. topics.Select(t => t.Id)]), cancel);
-        var posts = await services.GetRequiredService<PostReader>().FindAsync(first, Identity.Guest, cancel);
+        var posts = await services.GetRequiredService<PostReader>().Uncounted.FindAsync(first, Identity.Guest, cancel);
         var now = services.GetRequiredService<TimeProvider>().GetUtcNow();
         var details = posts.Values.ToLookup(post => post.Topic, post => WholePost.DetailsOf(post, now));
         return topics.Select(topic => Item(topic, details[topic.Id].FirstOrDefault(), root));

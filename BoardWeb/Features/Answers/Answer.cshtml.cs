@@ -24,7 +24,10 @@ public sealed class AnswerModel(PostReader posts, TopicReader topics, AnswerRead
 
     private async Task<IActionResult> SetAsync(Guid id, bool accepts, CancellationToken cancel)
     {
-        if (await posts.FindAsync(id, User, cancel) is not { } post || await topics.FindAsync(post.Topic, User, cancel) is not { } topic)
+        if (
+            await posts.Uncounted.FindAsync(id, User, cancel) is not { } post
+            || await topics.FindAsync(post.Topic, User, cancel) is not { } topic
+        )
             return NotFound();
         Back = post.Address;
         await feed.CurrentAsync(cancel);

@@ -46,7 +46,7 @@ public sealed class AnswerWriter(
             return Refusal.Forbidden(locked);
         if (writes.Closed is { } why)
             throw new NodeBusyException(why);
-        var post = id is { } wanted ? await posts.FindAsync(wanted, user, cancel) : null;
+        var post = id is { } wanted ? await posts.Uncounted.FindAsync(wanted, user, cancel) : null;
         var question = await QuestionAsync(topic.Id, cancel);
         if (id is not null && (post is not { IsDeleted: false, IsHeld: false } || post.Topic != topic.Id || post.Id == question))
             return Invalid(T["Answers.NoReply"]);

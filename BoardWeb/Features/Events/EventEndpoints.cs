@@ -116,7 +116,7 @@ internal static class EventEndpoints
     }
 
     private static Task<IResult> ReadAsync(Guid id, DateOnly? date, ApiCall call, TimeProvider time) =>
-        WithDateAsync(id, date, call, found => Task.FromResult(Results.Ok(ListedEventItem.Of(found, time.GetUtcNow()))));
+        WithDateAsync(id, date, call, counts: true, found => Task.FromResult(Results.Ok(ListedEventItem.Of(found, time.GetUtcNow()))));
 
     private static async Task<IResult> PeopleAsync(
         Guid id,
@@ -131,7 +131,7 @@ internal static class EventEndpoints
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
         string[] answers = cannot == true ? [Attendance.Cannot] : [Attendance.Going, Attendance.Maybe];
-        return await WithDateAsync(id, date, call, PageAsync);
+        return await WithDateAsync(id, date, call, counts: false, PageAsync);
 
         async Task<IResult> PageAsync(ListedEvent found)
         {
@@ -141,18 +141,18 @@ internal static class EventEndpoints
     }
 
     private static async Task<IResult> SaveAsync(Guid id, EventBody body, ApiCall call, PostReader posts, EventWriter writer) =>
-        await posts.FindAsync(id, call.User, call.Cancel) is { } post
+        await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is { } post
             ? await ChangedAsync(id, call, await writer.SaveAsync(call.User, post, body, call.Cancel))
             : NoPost();
 
     private static async Task<IResult> RemoveAsync(Guid id, ApiCall call, PostReader posts, EventWriter writer) =>
-        await posts.FindAsync(id, call.User, call.Cancel) is { } post
+        await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is { } post
             ? await ChangedAsync(id, call, await writer.SetStateAsync(call.User, post, EventPlan.Removed, call.Cancel))
             : NoPost();
 
     private static async Task<IResult> SetDateAsync(Guid id, EventDateBody body, ApiCall call, PostReader posts, EventWriter writer)
     {
-        if (await posts.FindAsync(id, call.User, call.Cancel) is not { } post)
+        if (await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is not { } post)
             return NoPost();
         if (await writer.WhyNotChangeAsync(call.User, post, ends: true, call.Cancel) is { } why)
             return call.Refused(Refusal.Forbidden(why));
@@ -162,7 +162,7 @@ internal static class EventEndpoints
     }
 
     private static Task<IResult> AnswerAsync(Guid id, EventAnswerBody body, ApiCall call, EventWriter writer) =>
-        WithDateAsync(id, body.Date, call, async found =>
+        WithDateAsync(id, body.Date, call, counts: false, async found =>
             await ChangedAsync(id, call, await writer.AnswerAsync(call.User, found, body.Answer, call.Cancel), found.Date.Day)
         );
 
@@ -170,9 +170,15 @@ internal static class EventEndpoints
         AnswerAsync(id, new(Attendance.None, date), call, writer);
 
     /// <param name="date">Null for the next one.</param>
-    private static async Task<IResult> WithDateAsync(Guid id, DateOnly? date, ApiCall call, Func<ListedEvent, Task<IResult>> use)
+    private static async Task<IResult> WithDateAsync(
+        Guid id,
+        DateOnly? date,
+        ApiCall call,
+        bool counts,
+        Func<ListedEvent, Task<IResult>> use
+    )
     {
-        if (await call.Http.RequestServices.GetRequiredService<EventReader>().FindAsync(id, call.User, call.Cancel) is not { } next)
+        if (await call.Http.RequestServices.GetRequiredService<EventReader>().FindAsync(id, call.User, call.Cancel, counts) is not { } next)
             return call.Refused(EventWriter.NoEvent);
         return next.On(date) is { } found ? await use(found) : call.Refused(EventWriter.NoDate);
     }

@@ -59,7 +59,7 @@ public sealed class EventPageModel(EventReader events, Attendance attendance, Ev
     {
         // The click before can have gone to another node.
         await LastWrite.HasArrivedAsync(HttpContext);
-        if (await events.FindAsync(id, User, cancel) is not { } next || next.On(Date) is not { } found)
+        if (await events.FindAsync(id, User, cancel, counts: false) is not { } next || next.On(Date) is not { } found)
             return NotFound();
         // An unreadable date must not answer for the next one.
         if (Date is null && Request.Query.ContainsKey(nameof(Date)))

@@ -59,10 +59,11 @@ public sealed class EventReader(
     private const int MaxPosts = 200;
 
     /// <summary>The event of a post, on its next date.</summary>
-    public async Task<ListedEvent?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
+    /// <param name="counts">If false, the numbers of answers are left out.</param>
+    public async Task<ListedEvent?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel, bool counts = true)
     {
         if (
-            await posts.FindAsync(id, user, cancel) is not { } post
+            await (counts ? posts : posts.Uncounted).FindAsync(id, user, cancel) is not { } post
             || PostEvent.Of(post) is not { } found
             || await topics.FindAsync(post.Topic, user, cancel) is not { } topic
         )

@@ -18,9 +18,9 @@ internal sealed class EventsInPosts(EventDirectory events, Attendance attendance
 
     public bool CanRead => events.IsUsed;
 
-    public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
+    public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts, bool counts)
     {
-        var answers = attendance.Of(connection, posts).ToLookup(row => row.Post);
+        var answers = (counts ? attendance.Of(connection, posts) : []).ToLookup(row => row.Post);
         return EventTable.Latest(connection, posts).ConvertAll(row => (row.Post, DetailOf(row)));
 
         object DetailOf(StoredEvent row) => new PostEvent(row.LastChange, row.Plan, new([.. CountsOf(answers[row.Post], row.Plan)]));

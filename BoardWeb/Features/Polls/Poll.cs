@@ -6,7 +6,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.Polls;
 
 /// <param name="Id">Stands for this text as an answer to this question. Another text or question has another id.</param>
-/// <param name="Votes">Null until a secret poll has closed.</param>
+/// <param name="Votes">Null until a secret poll has closed, and if the post was read without counting.</param>
 public sealed record PollChoice(string Id, string Text, int? Votes);
 
 /// <summary>The poll of a post with its result. Readers get it only through <see cref="AsShown"/>.</summary>

@@ -69,23 +69,23 @@ internal static class PollEndpoints
         type.Properties.Add(field);
     }
 
-    private static async Task<IResult> ReadAsync(Guid id, ApiCall call, TimeProvider time) =>
-        await FindAsync(id, call) is { } poll ? Results.Ok(PollItem.Of(poll, time.GetUtcNow())) : call.Refused(PollWriter.NoPoll);
+    private static async Task<IResult> ReadAsync(Guid id, ApiCall call, PostReader posts, TimeProvider time) =>
+        await FindAsync(id, call, posts) is { } poll ? Results.Ok(PollItem.Of(poll, time.GetUtcNow())) : call.Refused(PollWriter.NoPoll);
 
-    private static async Task<IResult> ReadVoteAsync(Guid id, ApiCall call, PollReader polls)
+    private static async Task<IResult> ReadVoteAsync(Guid id, ApiCall call, PostReader posts, PollReader polls)
     {
-        if (await FindAsync(id, call) is not { } poll)
+        if (await FindAsync(id, call, posts.Uncounted) is not { } poll)
             return call.Refused(PollWriter.NoPoll);
         return await polls.OwnAsync(poll, call.User, call.Cancel) is { } own
             ? Results.Ok(new VoteBody(own))
             : Problem(403, T["Polls.NeedsOwnToken"]);
     }
 
-    private static async Task<IResult> ListAsync(Guid id, string? after, int? limit, ApiCall call, PollReader polls)
+    private static async Task<IResult> ListAsync(Guid id, string? after, int? limit, ApiCall call, PostReader posts, PollReader polls)
     {
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
-        if (await FindAsync(id, call) is not { } poll)
+        if (await FindAsync(id, call, posts.Uncounted) is not { } poll)
             return call.Refused(PollWriter.NoPoll);
         if (poll.IsSecret)
             return Problem(403, T["Polls.SecretHint"]);
@@ -93,8 +93,11 @@ internal static class PollEndpoints
         return Listed(items, next?.ToString());
     }
 
-    private static Task<IResult> SaveAsync(Guid id, PollBody body, ApiCall call, PollWriter writer) =>
-        ChangeAsync(id, call, post => writer.SaveAsync(call.User, post, body, call.Cancel));
+    /// <summary>The change can discard votes, so it needs their numbers.</summary>
+    private static async Task<IResult> SaveAsync(Guid id, PollBody body, ApiCall call, PostReader posts, PollWriter writer) =>
+        await posts.FindAsync(id, call.User, call.Cancel) is { } post
+            ? await ChangedAsync(id, call, await writer.SaveAsync(call.User, post, body, call.Cancel))
+            : NoPost();
 
     private static Task<IResult> RemoveAsync(Guid id, ApiCall call, PollWriter writer) =>
         ChangeAsync(id, call, post => writer.RemoveAsync(call.User, post));
@@ -113,22 +116,23 @@ internal static class PollEndpoints
     private static Task<IResult> WithdrawAsync(Guid id, ApiCall call, VoteWriter writer) =>
         ChangeAsync(id, call, post => writer.VoteAsync(call.User, post, (_, _) => [], call.Cancel));
 
-    private static async Task<IResult> ChangeAsync(Guid id, ApiCall call, Func<PostView, Task<Outcome>> change)
+    private static async Task<IResult> ChangeAsync(Guid id, ApiCall call, Func<PostView, Task<Outcome>> change) =>
+        await call.Http.RequestServices.GetRequiredService<PostReader>().FindToWriteAsync(id, call.User, call.Cancel) is { } post
+            ? await ChangedAsync(id, call, await change(post))
+            : NoPost();
+
+    private static async Task<IResult> ChangedAsync(Guid id, ApiCall call, Outcome outcome)
     {
         var services = call.Http.RequestServices;
-        if (await services.GetRequiredService<PostReader>().FindToWriteAsync(id, call.User, call.Cancel) is not { } post)
-            return NoPost();
-        var (result, refusal) = await change(post);
+        var (result, refusal) = outcome;
         if (result is null)
             return call.Refused(refusal!);
-        var poll = await FindAsync(id, call) is { } found
+        var poll = await FindAsync(id, call, services.GetRequiredService<PostReader>()) is { } found
             ? PollItem.Of(found, services.GetRequiredService<TimeProvider>().GetUtcNow())
             : null;
         return Done($"/p/{id}/poll", new PollChanged(id, poll, call.Node, result.Copies), result);
     }
 
-    private static async Task<Poll?> FindAsync(Guid id, ApiCall call) =>
-        await call.Http.RequestServices.GetRequiredService<PostReader>().FindAsync(id, call.User, call.Cancel) is { } post
-            ? Poll.Of(post)
-            : null;
+    private static async Task<Poll?> FindAsync(Guid id, ApiCall call, PostReader posts) =>
+        await posts.FindAsync(id, call.User, call.Cancel) is { } post ? Poll.Of(post) : null;
 }

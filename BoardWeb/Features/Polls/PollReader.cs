@@ -34,9 +34,9 @@ internal sealed class PollReader(BoardDatabase database, ChangeFeed feed, Merged
 
     public Table Source => CoreTables.Poll;
 
-    public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
+    public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts, bool counts)
     {
-        var polls = PollTable.Read(connection, merged, posts);
+        var polls = counts ? PollTable.Read(connection, merged, posts) : PollTable.Uncounted(connection, posts);
         return polls.ConvertAll(found => (found.Poll.Post, (object)found.Poll));
     }
 

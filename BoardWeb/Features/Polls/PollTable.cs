@@ -52,16 +52,27 @@ internal static class PollTable
     /// votes.</summary>
     public static List<(Poll Poll, Guid Latest)> Read(DbConnection connection, MergedAccounts merged, IEnumerable<Guid> posts)
     {
-        var rows = LatestRows.Read<Row>(connection, Order, new { post = posts }).ToLookup(row => row.Post);
-        var rounds = AnswerRounds.OfPolls.Read(connection, [.. rows.Select(of => of.Key)]).ToLookup(round => round.Post);
-        List<Poll> polls = [.. rows.Select(of => Fold(of, rounds[of.Key])).OfType<Poll>()];
-        var ballots = VoteTable.Count(connection, merged, polls.FindAll(poll => poll is { IsRemoved: false, HasOnlyTotals: false }));
-        return polls.ConvertAll(poll =>
+        var all = Uncounted(connection, posts);
+        var ballots = VoteTable.Count(
+            connection,
+            merged,
+            [.. all.Select(found => found.Poll).Where(p => !p.IsRemoved && !p.HasOnlyTotals)]
+        );
+        return all.ConvertAll(found =>
             (
-                poll.HasOnlyTotals ? poll : Counted(poll, ballots[poll.Post]),
-                rows[poll.Post].Select(row => row.Id).Concat(ballots[poll.Post].Select(ballot => ballot.Latest)).Max()
+                found.Poll.HasOnlyTotals ? found.Poll : Counted(found.Poll, ballots[found.Poll.Post]),
+                ballots[found.Poll.Post].Select(ballot => ballot.Latest).Append(found.Latest).Max()
             )
         );
+    }
+
+    /// <summary>As <see cref="Read"/>, without the votes. Only imported results have numbers.</summary>
+    public static List<(Poll Poll, Guid Latest)> Uncounted(DbConnection connection, IEnumerable<Guid> posts)
+    {
+        var rows = LatestRows.Read<Row>(connection, Order, new { post = posts }).ToLookup(row => row.Post);
+        var rounds = AnswerRounds.OfPolls.Read(connection, [.. rows.Select(of => of.Key)]).ToLookup(round => round.Post);
+        var polls = rows.Select(of => Fold(of, rounds[of.Key])).OfType<Poll>();
+        return [.. polls.Select(poll => (poll, rows[poll.Post].Max(row => row.Id)))];
     }
 
     /// <summary>All rows about the poll of a post, oldest first.</summary>
@@ -95,12 +106,12 @@ internal static class PollTable
         if (RowOrder.Latest(latest.Where(row => row.Kind is Open or Secret), row => row.Id) is not { } wording)
             return null;
         var totals = latest.FirstOrDefault(row => row.Kind == Totals && RowOrder.IsAfter(row.Id, wording.Id));
-        var votes = totals is null ? [] : VotesIn(totals);
+        var votes = totals is null ? null : VotesIn(totals);
         PollChoice[] choices =
         [
             .. from text in wording.Lines.Distinct().Take(PollWording.MaxChoices)
             let id = wording.IdOf(text)
-            select new PollChoice(id, text, votes.GetValueOrDefault(id)),
+            select new PollChoice(id, text, votes?.GetValueOrDefault(id)),
         ];
         var limit = wording.MaxChoices == 0 ? choices.Length : Math.Min(wording.MaxChoices, choices.Length);
         var closing = latest.FirstOrDefault(row => row is { Kind: Closing, ClosesAt: > 0 });
@@ -118,7 +129,7 @@ internal static class PollTable
             ClosesAt = closing?.End,
             IsClosedByHand = closing is not null && closing.End == Uuid7.TimeOf(closing.Id),
             HasOnlyTotals = totals is not null,
-            Voters = (int)Math.Min(totals?.Voters ?? 0, int.MaxValue),
+            Voters = totals is null ? null : (int)Math.Min(totals.Voters, int.MaxValue),
         };
     }
 

@@ -20,7 +20,11 @@ internal sealed class PollUndoing(PostReader posts, TimeProvider time) : IUndoRu
         var steps = new List<UndoStep>();
         var entries = scope.With(Undo.Post).Where(entry => entry.Value == RevisionKind.Edit).ToLookup(entry => entry.Subject);
         foreach (var some in entries.Select(of => of.Key).Chunk(UndoScope.ReadAtOnce))
-        foreach (var post in (await posts.FindAsync(some, scope.User, cancel)).Values.Where(p => !p.IsErased && Poll.LastOf(p) is not null))
+        foreach (
+            var post in (await posts.Uncounted.FindAsync(some, scope.User, cancel)).Values.Where(p =>
+                !p.IsErased && Poll.LastOf(p) is not null
+            )
+        )
         {
             var rows = await scope.Database.ReadAsync(c => PollTable.History(c, post.Id), cancel);
             var rounds = await scope.Database.ReadAsync(c => AnswerRounds.OfPolls.Read(c, [post.Id]), cancel);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
@@ -37,6 +38,7 @@ internal sealed class PollWriter(
     public async Task<Outcome> SaveAsync(ClaimsPrincipal user, PostView post, PollBody body, CancellationToken cancel)
     {
         var (last, counted, now) = (Poll.LastOf(post), Poll.Of(post), time.GetUtcNow());
+        Debug.Assert(counted is not { Voters: null }, "The post must be read with its votes.");
         var poll = counted?.AsShown(counted.IsClosedAt(now));
         if ((await WhyNotAsync(user, post) ?? PollWording.Check(body, last, now)) is { } refusal)
             return refusal;

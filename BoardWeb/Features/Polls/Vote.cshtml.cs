@@ -41,7 +41,10 @@ public sealed class VoteModel(PostReader posts) : BoardPage
     {
         if (await posts.FindAsync(id, User, cancel) is not { } post || Poll.Of(post) is not { } poll)
             return NotFound();
-        await LoadAsync(post, poll, cancel);
+        var polls = HttpContext.RequestServices.GetRequiredService<PollReader>();
+        (Post, Poll, Chosen) = (post, poll, await polls.OwnAsync(poll, User, cancel) ?? []);
+        (HasVoted, WhyNot) = (Chosen.Count > 0, (await Writer.WhyNotAsync(User, post, poll, cancel))?.Reason);
+        (Votes, Next) = await polls.VotesAsync(poll, User, Before, PageSize, cancel);
         return Page();
     }
 
@@ -75,17 +78,10 @@ public sealed class VoteModel(PostReader posts) : BoardPage
             : await Writer.VoteAsync(User, post, choose, cancel);
         if (result is not null)
             return Written(post.Address, result);
-        await LoadAsync(post, poll, cancel);
+        if (await OnGetAsync(id, cancel) is NotFoundResult gone)
+            return gone;
         if (Request.HasFormContentType && Request.Form["choice"] is { Count: > 0 } sent)
             Chosen = [.. sent.OfType<string>()];
         return Refused(refusal!);
-    }
-
-    private async Task LoadAsync(PostView post, Poll poll, CancellationToken cancel)
-    {
-        var polls = HttpContext.RequestServices.GetRequiredService<PollReader>();
-        (Post, Poll, Chosen) = (post, poll, await polls.OwnAsync(poll, User, cancel) ?? []);
-        (HasVoted, WhyNot) = (Chosen.Count > 0, (await Writer.WhyNotAsync(User, post, poll, cancel))?.Reason);
-        (Votes, Next) = await polls.VotesAsync(poll, User, Before, PageSize, cancel);
     }
 }

@@ -36,7 +36,7 @@ public sealed class PreviewReader(PreviewSwitch previews, TopicDirectory directo
     /// <summary>The reader with the fewest rights who can open the board.</summary>
     private Viewer Everybody => Viewer.Guest with { IsMember = board.Current.Entry.MembersOnly };
 
-    public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts) =>
+    public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts, bool counts) =>
         PreviewTable.Of(connection, posts);
 
     public ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadShownAsync(

@@ -13,7 +13,7 @@ public sealed class ReactModel(PostReader posts, ReactionWriter reactions) : Boa
     /// <param name="toggle">The name of a reaction to add, or to remove if the user has already added it.</param>
     public async Task<IActionResult> OnPostReactAsync(Guid id, string? give, string? take, string? toggle, CancellationToken cancel)
     {
-        if (await posts.FindAsync(id, User, cancel) is not { } post)
+        if (await posts.Uncounted.FindAsync(id, User, cancel) is not { } post)
             return NotFound();
         bool? given = (give ?? take) is null ? null : give is not null;
         var outcome = await reactions.GiveAsync(post, User, give ?? take ?? toggle, given, cancel);

@@ -37,7 +37,7 @@ internal static class ReactionEndpoints
     {
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
-        if (await posts.FindAsync(id, call.User, call.Cancel) is not { } post)
+        if (await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is not { } post)
             return NoPost();
         var (items, next) = await reactions.PageAsync(post, call.User, cursor, count, call.Cancel);
         return Listed(items, next?.ToString());

@@ -75,21 +75,23 @@ public sealed class ReactionTable(MergedAccounts merged) : IPostPart
     public Table Source => Declaration;
 
     /// <summary>The counts in the order of <see cref="ReactionKind.All"/>. Unknown kinds of later versions are left out.</summary>
-    public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
+    public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts, bool counts)
     {
+        if (!counts)
+            return [];
         var rows = connection.QueryAmong(Plain, posts, row => row.GetInt64(5) == 0 ? Tally.Of(row) : null);
         if (rows.Count > MaxPlain || rows.Contains(null))
             rows = connection.QueryAmong<Tally?>(Grouped, posts, Tally.Of);
-        var (people, counts) = (new HashSet<(Guid, int, Guid?)>(), new Dictionary<Guid, int[]>());
+        var (people, sums) = (new HashSet<(Guid, int, Guid?)>(), new Dictionary<Guid, int[]>());
         foreach (var row in RowOrder.LatestFirst(rows, row => row!.Latest))
         {
             if (row!.Kind < 0 || !people.Add((row.Post, row.Kind, row.Account is { } account ? merged.Resolve(account) : null)))
                 continue;
-            counts.TryAdd(row.Post, new int[Names.Length]);
-            counts[row.Post][row.Kind] += row.People;
+            sums.TryAdd(row.Post, new int[Names.Length]);
+            sums[row.Post][row.Kind] += row.People;
         }
         var details = new List<(Guid, object)>();
-        foreach (var (post, ofKinds) in counts)
+        foreach (var (post, ofKinds) in sums)
             for (var kind = 0; kind < ofKinds.Length; kind++)
                 if (ofKinds[kind] > 0)
                     details.Add((post, new ReactionCount(ReactionKind.All[kind], ofKinds[kind])));

@@ -14,7 +14,10 @@ internal sealed class ReceivedReactions(BoardDatabase database, ReactionTable re
     {
         var count = 0;
         foreach (var some in posts.Select(each => each.Post).Chunk(PostsAtOnce))
-            count += await database.ReadAsync(c => reactions.Read(c, some).Sum(found => ((ReactionCount)found.Detail).People), cancel);
+            count += await database.ReadAsync(
+                c => reactions.Read(c, some, counts: true).Sum(found => ((ReactionCount)found.Detail).People),
+                cancel
+            );
         return count;
     }
 }

@@ -21,7 +21,7 @@ public sealed class WhoReactedModel(PostReader posts, ReactionList reactions) : 
 
     public async Task<IActionResult> OnGetAsync(Guid id, CancellationToken cancel)
     {
-        if (await posts.FindAsync(id, User, cancel) is not { } post)
+        if (await posts.Uncounted.FindAsync(id, User, cancel) is not { } post)
             return NotFound();
         Post = post;
         (Items, Next) = await reactions.PageAsync(post, User, Before, PageSize, cancel);

@@ -29,7 +29,8 @@ public interface IPostPart
     bool CanRead => true;
 
     /// <summary>Details for all readers. They are read and cached with the posts, so their table must be followed by its post.</summary>
-    IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts) => [];
+    /// <param name="counts">If false, the numbers of people who have voted, reacted or answered are left out.</param>
+    IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts, bool counts) => [];
 
     /// <summary>Details that only this reader sees. Each page and live update asks for them, so they must come from memory.</summary>
     ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadOwnAsync(Guid reader, IEnumerable<Guid> posts, CancellationToken cancel) =>

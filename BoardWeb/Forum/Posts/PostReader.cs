@@ -104,6 +104,16 @@ public sealed class PostReader(
 
     private PlainPosts Plain => field ??= new(authors, renewal, attached);
 
+    /// <summary>The same reader without the numbers of votes, reactions and answers, which cost a row for each of them. Use it wherever
+    /// these numbers are not shown.</summary>
+    public PostReader Uncounted =>
+        field ??= new(database, markdown, ids, dates, access, feed, directory, merged, authors, renewal, attached, board)
+        {
+            Counts = false,
+        };
+
+    private bool Counts { get; init; } = true;
+
     /// <summary>Reads one page of a topic.</summary>
     public async Task<PostPage> PageAsync(Guid topic, PageFrom from, Guid? id, Viewer viewer, CancellationToken cancel) =>
         await CheckedAsync(await database.ReadAsync(c => Page(c, topic, from, id ?? Guid.Empty, new(viewer)), cancel), viewer, cancel);
@@ -254,12 +264,15 @@ public sealed class PostReader(
     public async Task<PostView?> FindAsync(Guid id, Viewer viewer, CancellationToken cancel)
     {
         await feed.CurrentAsync(cancel);
-        return await FindToWriteAsync(id, viewer, cancel);
+        return await FindOriginalAsync(id, viewer, cancel);
     }
 
     /// <summary>As <see cref="FindAsync(Guid, Viewer, CancellationToken)"/>, for a check before something is written. Decisions of other
-    /// nodes on its topic count after about a second, at most three.</summary>
-    public async Task<PostView?> FindToWriteAsync(Guid id, Viewer viewer, CancellationToken cancel)
+    /// nodes on its topic count after about a second, at most three. The post is <see cref="Uncounted"/>.</summary>
+    public Task<PostView?> FindToWriteAsync(Guid id, Viewer viewer, CancellationToken cancel) =>
+        Uncounted.FindOriginalAsync(id, viewer, cancel);
+
+    private async Task<PostView?> FindOriginalAsync(Guid id, Viewer viewer, CancellationToken cancel)
     {
         if ((await FindAsync([id], viewer, cancel)).GetValueOrDefault(id) is { } post)
             return post;
@@ -418,7 +431,7 @@ public sealed class PostReader(
     private List<PostView> Views(DbConnection connection, List<PostRow> rows, IReadOnlyDictionary<Guid, PostState> states, bool isKept)
     {
         var details = _parts
-            .SelectMany((part, i) => PostsWith(i) is [_, ..] some ? part.Read(connection, some) : [])
+            .SelectMany((part, i) => PostsWith(i) is [_, ..] some ? part.Read(connection, some, Counts) : [])
             .ToLookup(d => d.Post, d => d.Detail);
         var texts = rows.ConvertAll(row => new StoredText(
             StateOf(row.Id).Edit?.Id ?? row.Id,

@@ -35,7 +35,7 @@ public sealed class Prints(
     public async Task<Dictionary<Guid, string>> DetailsOfAsync(IReadOnlyCollection<Guid> wanted, CancellationToken cancel)
     {
         var details = new Dictionary<Guid, string>();
-        foreach (var (id, post) in await posts.UncheckedAsync(wanted, cancel))
+        foreach (var (id, post) in await posts.Uncounted.UncheckedAsync(wanted, cancel))
         foreach (var part in post.Details.Count > 0 ? parts : [])
             details[id] = $"{details.GetValueOrDefault(id)}\n{await part.TextAsync(post, null, cancel)}".Trim();
         return details;

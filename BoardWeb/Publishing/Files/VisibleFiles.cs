@@ -109,7 +109,7 @@ public sealed class VisibleFiles(
 
     /// <summary>Moderators of a channel need the files of its held posts, but not those of notes and earlier versions.</summary>
     private async Task<bool> IsInReviewAsync(FilePlaces places, Viewer viewer, CancellationToken cancel) =>
-        (await posts.FindAsync(places.Unpublished, viewer, cancel)).Values.Any(post => viewer.May(Right.Review, post));
+        (await posts.Uncounted.FindAsync(places.Unpublished, viewer, cancel)).Values.Any(post => viewer.May(Right.Review, post));
 
     /// <summary>A place that has not arrived on this node does not count, because it can be a conversation.</summary>
     private async Task<bool> IsModeratedAsync(

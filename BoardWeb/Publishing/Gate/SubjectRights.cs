@@ -59,7 +59,7 @@ internal sealed class SubjectRights(
         if (Subjects(right => right == Right.CloseReport && viewer.MaySomewhere(right)) is [_, ..] closed)
             foreach (var report in await reports.ExistingAsync(closed, viewer, cancel))
                 open.RemoveAll(need => need.Subject == report && need.Right == Right.CloseReport);
-        foreach (var (id, post) in await posts.FindAsync(Subjects(), viewer, cancel))
+        foreach (var (id, post) in await posts.Uncounted.FindAsync(Subjects(), viewer, cancel))
         {
             open.RemoveAll(need => need.Subject == id && Has(user, need, post));
             if (open.Exists(IsEdit) && await coauthors.IncludeAsync(user, post, cancel))
