@@ -1,7 +1,6 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -192,7 +191,7 @@ public sealed class MoreReaders(
         var isChanged =
             topic.State[DecisionProperty.Title]?.Id > since
             || await WasOpenedAsync(topic.Id, since, cancel)
-            || await HasRowsAfterAsync(topic.Id, since, cancel);
+            || (await database.ReadAsync(c => LaterRows.TopicsWith(c, feed.FollowedHere, [topic.Id], since), cancel)).Count > 0;
         var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
         return isChanged ? Of(new(Audience.Moderators), readers, T["MoreReadersOfHidden", topic.Title]) : null;
     }
@@ -254,7 +253,7 @@ public sealed class MoreReaders(
     {
         var hasDeleted = $"""
             SELECT EXISTS (SELECT 1 FROM post p JOIN post_revision x ON x.post_id = p.id
-              WHERE p.topic_id = @topic AND x.kind = '{RevisionKind.Delete}' AND {IsNoNote("p.id")})
+              WHERE p.topic_id = @topic AND x.kind = '{RevisionKind.Delete}' AND {LaterRows.IsNoNote("p.id")})
             """;
         if (!await GetsModeratorsAsync(topic, channel, cancel))
             return null;
@@ -272,31 +271,4 @@ public sealed class MoreReaders(
 
     private async Task<ChannelAudience> ReadersAsync(Guid channel, Audience ofTopic, CancellationToken cancel) =>
         ((await channels.FindAsync(channel, Viewer.Staff, cancel))?.Readers ?? default).Narrowed(ofTopic);
-
-    /// <summary>An SQL condition. Notes for staff and reports gain no readers, and a question must not reveal them.</summary>
-    private static string IsNoNote(string post) => $"{Folding.Decided(post, DecisionProperty.Review)} <> '{Approval.ForStaff}'";
-
-    /// <summary>True if the topic or one of its posts has got a later row that is no deletion.</summary>
-    private Task<bool> HasRowsAfterAsync(Guid topic, Guid since, CancellationToken cancel)
-    {
-        var queries =
-            from table in feed.FollowedHere
-            where table.Place is { Kind: PlaceKind.Topic or PlaceKind.Post } && table != CoreTables.Report
-            where table is not { Place.Kind: PlaceKind.Topic, Owner: null } // figures that the board writes
-            let rows = table.Place.Kind == PlaceKind.Topic
-                ? $"{table} x WHERE x.{table.Place.Column} = @topic"
-                : $"post p JOIN {table} x ON x.{table.Place.Column} = p.id WHERE p.topic_id = @topic AND {IsNoNote("p.id")}"
-            let adds = table == CoreTables.PostRevision
-                ? $"x.kind NOT IN ('{RevisionKind.Delete}', '{RevisionKind.Erase}', '{RevisionKind.Release}')"
-                : "TRUE"
-            let isShown = table == CoreTables.Post ? IsNoNote("x.id") : "TRUE"
-            select $"EXISTS (SELECT 1 FROM {rows} AND {isShown} AND x.id > @since AND {ValidId.Is("x.id")} AND {adds})";
-        // Imported rows keep their earlier times. These say enough if the decision was imported too.
-        var isImported = $"""
-            EXISTS (SELECT 1 FROM decision d JOIN import_note x ON x.topic_id = @topic AND x.id > @since AND {ValidId.Is("x.id")}
-              WHERE d.id = @since AND d.node <> {ImportedRow.Origin} AND {IdMarks.Has("x.id", NewImportNote.OfImport)})
-            """;
-        var parameters = new { topic = Ids.Bytes(topic), since = Ids.Bytes(since) };
-        return database.ReadAsync(c => c.ExecuteScalar<bool>($"SELECT {string.Join(" OR ", queries)} OR {isImported}", parameters), cancel);
-    }
 }

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
@@ -27,6 +28,7 @@ internal sealed class ActingGate(
         services
             .AddSingleton<SubjectRights>()
             .AddSingleton<RowReaders>()
+            .AddSingleton<AlikeTopics>()
             .AddSingleton<ReturningFiles>()
             .AddSingleton<ActingGate>()
             // It reads through services that also write.

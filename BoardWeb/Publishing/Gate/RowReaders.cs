@@ -23,6 +23,7 @@ public interface IReturningWords
 /// <summary>Finds what new rows would open, move or bring back, and lets <see cref="MoreReaders"/> compare the readers of each.</summary>
 public sealed class RowReaders(
     MoreReaders readers,
+    AlikeTopics alike,
     TopicReader topics,
     ChannelReader channels,
     PostReader posts,
@@ -99,14 +100,14 @@ public sealed class RowReaders(
             if (subject == BoardSettings.Subject)
                 yield return await OfProvidersAsync(values);
             foreach (var returning in features.SelectMany(feature => values.Select(d => feature.OfAsync(subject, d.Key, d.Value))))
-            await foreach (var (topic, gone) in returning)
+            await foreach (var (topic, gone) in alike.DistinctAsync(returning))
             {
                 // Removed posts cannot be changed, but the rest of a removed topic can.
                 var place = values.ContainsKey(Removal.Property) ? await topics.FindAsync(topic, Viewer.Staff, default) : null;
                 yield return await readers.OfReturningAsync(topic, [gone], default, place?.Removal is null ? null : place);
             }
         }
-        var restored = await posts.UncheckedAsync([.. rows.Where(IsRestoration).Select(row => row.IdIn("post_id"))], default);
+        var restored = await posts.Uncounted.UncheckedAsync([.. rows.Where(IsRestoration).Select(row => row.IdIn("post_id"))], default);
         foreach (var ofTopic in restored.Values.Where(post => post.State.Deleted is { Other: null }).GroupBy(post => post.Topic))
             yield return await readers.OfRestoredAsync(actor, [.. ofTopic], Shows(decided.GetValueOrDefault(ofTopic.Key)), default);
         // The words of a move are the present ones.
@@ -152,7 +153,7 @@ public sealed class RowReaders(
     /// <summary>By subject: the topic of a post, or else the subject itself.</summary>
     private async Task<Dictionary<Guid, Guid>> PlacesAsync(List<Guid> subjects)
     {
-        var found = await posts.UncheckedAsync([.. subjects.Distinct()], default);
+        var found = await posts.Uncounted.UncheckedAsync([.. subjects.Distinct()], default);
         return subjects.Distinct().ToDictionary(id => id, id => found.GetValueOrDefault(id)?.Topic ?? id);
     }
 
