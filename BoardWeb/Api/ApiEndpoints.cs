@@ -245,7 +245,7 @@ public static class ApiEndpoints
 
     private static async Task<IResult> ListRevisions(Guid id, ApiCall call, PostReader posts, PostHistory history)
     {
-        if (await posts.FindAsync(id, call.User, call.Cancel) is not { } post)
+        if (await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is not { } post)
             return NoPost();
         if (!PostPermissions.MaySeeHistory(post, call.User))
             return Problem(403, post.IsErased ? T["PostErasedForever"] : T["OnlyAuthorAndModerators"]);
@@ -263,7 +263,7 @@ public static class ApiEndpoints
     {
         if (body.Hidden is not { } hidden)
             return Invalid(("hidden", "Use true or false."))!;
-        if (await posts.FindAsync(id, call.User, call.Cancel) is not { } post)
+        if (await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is not { } post)
             return NoPost();
         var outcome = await hiding.HideAsync(call.User, post, version, hidden, call.Cancel);
         return call.Done(outcome, $"/p/{id}", result => new PostChanged(id, post.Version, call.Node, result.Copies));
