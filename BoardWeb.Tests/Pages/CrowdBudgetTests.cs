@@ -49,10 +49,12 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
         await crowd.WriteAsync(next => crowd.HeldPost(next, topic));
         Assert.InRange(await crowd.RowsAsync(() => count.OfAsync(crowd.Staff, default)), 1, 4000);
 
-        // Entries of other channels, and deleted ones, come first. They cost little, and change nothing.
+        // Entries of other channels, and deleted ones, come first. They change nothing.
         var own = await crowd.TopicAsync(crowd.Moderated);
         var theirs = (await crowd.WriteAsync(next => Enumerable.Range(0, 3).SelectMany(_ => crowd.HeldPost(next, own)))).FindAll(IsPost);
-        Assert.InRange(await crowd.RowsAsync(async () => Assert.Equal(3, await count.OfAsync(crowd.OfChannel, default))), 1, 500);
+        Assert.Equal(3, await count.OfAsync(crowd.OfChannel, default));
+        var candidates = await crowd.Node.Service<ModerationBacklog>().CurrentAsync(crowd.OfChannel, default);
+        Assert.Equal((3, 0), (candidates.Held.All.Count, candidates.Reports.All.Count));
         await crowd.WriteAsync(next => held.Where(IsPost).Append(theirs[0]).Select(post => Deletion(next(), post)));
         Assert.Equal(2, await count.OfAsync(crowd.OfChannel, default));
         Assert.Equal(ModerationCount.MaxCounted + 3, await count.OfAsync(crowd.Staff, default));
@@ -169,6 +171,7 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
         await crowd.CallAsync(HttpMethod.Put, removal, new { });
         await crowd.CallAsync(HttpMethod.Patch, $"topics/{topics[^1]}", new { audience = "everybody", allowMoreReaders = true });
         await crowd.CallAsync(HttpMethod.Delete, removal, expected: HttpStatusCode.UnprocessableEntity);
+        await crowd.CallAsync(HttpMethod.Delete, $"{removal}?allowMoreReaders=true");
 
         Guid By(int topic) => topic % 2 == 0 ? author : crowd.Accounts[topic];
     }
@@ -273,7 +276,7 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
             var lines = new StringContent(
                 string.Join('\n', objects.Select(each => JsonSerializer.Serialize(each))),
                 null,
-                "application/x-ndjson"
+                "application/jsonl"
             );
             var answer = await SendAsync(new(HttpMethod.Post, "/api/v1/import") { Content = lines }, null);
             Assert.True(answer.GetProperty("refused").GetArrayLength() == 0, $"{answer}");

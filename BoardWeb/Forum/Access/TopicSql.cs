@@ -131,7 +131,8 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed)
     {
         var isDecided = $"{Decided(DecisionProperty.Hidden)} = '{DecisionProperty.Yes}'";
         var isHidden = WithMerged(hasPost ? isDecided : $"({isDecided} OR {IsEmptyForReader})");
-        return viewer.IsModerator ? "FALSE" : $"{isHidden} AND NOT {IsIn(viewer.Channels)}";
+        // The cheap condition comes first: finding out whether a topic is empty reads its posts.
+        return viewer.IsModerator ? "FALSE" : $"NOT {IsIn(viewer.Channels)} AND {isHidden}";
     }
 
     private string WithMerged(string isHidden) =>
