@@ -108,14 +108,15 @@ public sealed class EveryTableTests : IDisposable
 
     private async Task ImportRestoresAsync(SampleRows sample, List<NewRow> rows)
     {
-        const string Notes = "SELECT COUNT(*) FROM import_note";
+        var ofImports =
+            $"SELECT COUNT(*) FROM import_note WHERE topic_id = 0x{Guid.Empty:N} OR {IdMarks.Has("id", NewImportNote.OfImport)}";
         var export = await ExportAsync(sample.Owner);
         await DeleteAsync(rows);
-        var notes = await SqlAsync(Notes);
+        var notes = await SqlAsync(ofImports);
         foreach (var line in export.Values)
         {
             Assert.Empty((await _node.Service<BoardImport>().ImportAsync(Encoding.UTF8.GetBytes(line), Next(), Cancel)).Refused);
-            Assert.Equal(++notes, await SqlAsync(Notes));
+            Assert.Equal(++notes, await SqlAsync(ofImports));
         }
         Assert.Equal(export, await ExportAsync(sample.Owner));
     }

@@ -46,7 +46,7 @@ public sealed class GroupDirectory(BoardDatabase database, ChangeFeed feed) : IP
 
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
-        var hasImport = changes.Any(c => c.IsImport);
+        var hasImport = changes.Any(c => c.Table == CoreTables.ImportNote);
         if (hasImport || changes.Any(c => c.Table == CoreTables.Decision && GroupProperty.IsOfGroup(c.TextIn("property"))))
             Known.SetGroups(await database.ReadAsync(ReadGroups, cancel));
         List<Membership> rows = [.. MembershipsIn(changes)];
