@@ -57,13 +57,17 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
         return found;
     }
 
-    public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
         foreach (var change in changes)
             for (var i = 0; i < Parts.Length; i++)
                 if (Parts[i].Source == change.Table)
                     Add(change.IdIn("post_id"), i);
-        return changes.Any(change => change.Table == CoreTables.ImportNote) ? ResetAsync(cancel) : Task.CompletedTask;
+        var topics = changes.Where(change => change.Table == CoreTables.ImportNote).Select(note => note.IdIn("topic_id")).ToHashSet();
+        if (changes.Any(change => change.IsImport))
+            await ResetAsync(cancel);
+        else if (topics.Count > 0)
+            await ReadTopicsAsync(topics, cancel);
     }
 
     public Task ResetAsync(CancellationToken cancel)
@@ -108,6 +112,24 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
         var (first, second) = BitsOf(post, part);
         Interlocked.Or(ref _bits[first / 32], 1 << (first % 32));
         Interlocked.Or(ref _bits[second / 32], 1 << (second % 32));
+    }
+
+    /// <summary>A move copies rows only for the posts of one topic.</summary>
+    private async Task ReadTopicsAsync(HashSet<Guid> topics, CancellationToken cancel)
+    {
+        var ids = string.Join(',', topics.Select(topic => $"0x{topic:N}"));
+        var queries = new List<string>();
+        for (var i = 0; i < Parts.Length; i++)
+            if (Parts[i].Source is { } table && feed.Has(table))
+                queries.Add(
+                    $"SELECT p.id, {i} FROM post p FORCE INDEX (by_topic) WHERE p.topic_id IN ({ids}) "
+                        + $"AND (SELECT 1 FROM {table} x WHERE x.post_id = p.id LIMIT 1) IS NOT NULL"
+                );
+        if (queries.Count == 0)
+            return;
+        var sql = string.Join(" UNION ALL ", queries);
+        foreach (var (post, part) in await database.ReadAsync(c => c.QueryOnce<(byte[], int)>(sql), cancel))
+            Add(Ids.Of(post), part);
     }
 
     private async Task ReadAsync(Table table, int part, CancellationToken cancel)
