@@ -19,6 +19,7 @@ using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
+using Connect.Node.Settings;
 using Connect.Node.Tables;
 using Dapper;
 using Xunit;
@@ -49,10 +50,10 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
         await crowd.WriteAsync(next => crowd.HeldPost(next, topic));
         Assert.InRange(await crowd.RowsAsync(() => count.OfAsync(crowd.Staff, default)), 1, 4000);
 
-        // Entries of other channels, and deleted ones, come first. They change nothing.
+        // Entries of other channels, and deleted ones, come first. They cost little, and change nothing.
         var own = await crowd.TopicAsync(crowd.Moderated);
         var theirs = (await crowd.WriteAsync(next => Enumerable.Range(0, 3).SelectMany(_ => crowd.HeldPost(next, own)))).FindAll(IsPost);
-        Assert.Equal(3, await count.OfAsync(crowd.OfChannel, default));
+        Assert.InRange(await crowd.RowsAsync(async () => Assert.Equal(3, await count.OfAsync(crowd.OfChannel, default))), 1, 500);
         var candidates = await crowd.Node.Service<ModerationBacklog>().CurrentAsync(crowd.OfChannel, default);
         Assert.Equal((3, 0), (candidates.Held.All.Count, candidates.Reports.All.Count));
         await crowd.WriteAsync(next => held.Where(IsPost).Append(theirs[0]).Select(post => Deletion(next(), post)));
@@ -147,6 +148,22 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
         Assert.Equal(known + 1, (await members.CurrentAsync(default)).Count);
 
         Task ReadBothAsync() => Task.WhenAll(members.CurrentAsync(default), mentions.CompleteAsync(default));
+    }
+
+    [Fact]
+    public async Task Until_all_members_are_upgraded_a_note_on_a_topic_can_stand_for_any_imported_row()
+    {
+        await using var server = await Server.StartAsync(Engine.MariaDB);
+        await BoardNode.CreateRingAsync(server);
+        await using var node = await BoardNode.StartAsync(server, "n1", schemaStep: NewImportNote.ReliableSince - 1);
+        await node.ReadyAsync();
+        var members = node.Service<MemberDirectory>();
+        var known = (await members.CurrentAsync(default)).Count;
+
+        var account = new ImportedRow(Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-1)), CoreTables.Account, ["Early", "early"]);
+        await node.Service<WriteBatcher>().WriteAsync(new(next => [account, new NewImportNote(next(), next())]));
+        await node.StepAsync();
+        Assert.Equal(known + 1, (await members.CurrentAsync(default)).Count);
     }
 
     [Fact]

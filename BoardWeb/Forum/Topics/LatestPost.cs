@@ -40,7 +40,10 @@ internal sealed record LatestPost(Guid Id, Guid Author, IReadOnlyList<Guid> Skip
     {
         return $"{Any(Live with { Post = "kept" })} IS NULL AND {Any(Approved with { Post = "once" })} IS NOT NULL";
 
-        string Any(PostSql posts) => $"(SELECT 1 FROM {posts.From} WHERE {posts.Post}.topic_id = {topic} AND {posts.Condition} LIMIT 1)";
+        // Without the hint, the server may scan the whole table if a few topics have most posts.
+        string Any(PostSql posts) =>
+            $"(SELECT 1 FROM post {posts.Post} FORCE INDEX (by_topic) {posts.Joins} "
+            + $"WHERE {posts.Post}.topic_id = {topic} AND {posts.Condition} LIMIT 1)";
     }
 
     /// <summary>Only topics that end with a removed post, or with one from a wrong clock, need further queries.</summary>
