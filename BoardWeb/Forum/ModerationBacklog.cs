@@ -97,7 +97,7 @@ public sealed class ModerationBacklog(
     /// <param name="among">Gets a column, and returns the condition for the subjects that are read.</param>
     private static string Sql(Func<string, string> among) =>
         $"""
-            SELECT 0, d.subject_id, d.id, d.subject_id,
+            SELECT 0, d.subject_id, d.id, COALESCE({FirstPost.In("d.subject_id")}, d.subject_id),
               COALESCE((SELECT p.topic_id FROM post p WHERE p.id = d.subject_id), (SELECT t.id FROM topic t WHERE t.id = d.subject_id))
             FROM decision d WHERE {among("d.subject_id")} AND {Approval.IsWaiting}
             UNION ALL SELECT 1, r.id, r.id, r.post_id, (SELECT p.topic_id FROM post p WHERE p.id = r.post_id)

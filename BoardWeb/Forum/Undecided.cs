@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Forum;
 
 /// <summary>Since when a subject waits, and where it is.</summary>
 /// <param name="Since">The id of the report, or of the decision that holds it.</param>
-/// <param name="Post">The reported post, or else the subject itself.</param>
+/// <param name="Post">The reported post, the first post of a held topic, or else the subject itself.</param>
 /// <param name="Topic">The empty id if the post had not arrived, and for an applicant.</param>
 public sealed record QueueEntry(Guid Since, Guid Post, Guid Topic);
 
@@ -91,7 +91,7 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
         ];
 
     /// <summary>The number of reported posts, held posts and applicants that the page shows.</summary>
-    /// <returns>Also the entries that were checked. No change of the posts or topics of others changes the number.</returns>
+    /// <returns>Also the entries that were checked. Of all posts and topics, only theirs can change the number.</returns>
     public (int Number, List<QueueEntry> Examined) Count(DbConnection connection)
     {
         var examined = new List<QueueEntry>();

@@ -50,26 +50,35 @@ public sealed class MovedReaders(
         await waiting.SaveWaitingAsync();
         var (move, coverage) = (new Move(from, existing, target, moved), arrived.Now());
         var subject = existing is null ? target : MovedMarks.SubjectOf(target);
-        List<Func<Guid, NewRow>> rows = [];
+        List<(Guid Account, Guid UpTo)> newMarks = [];
+        List<NewRow> newLevels = [];
         for (var last = Guid.Empty; await database.ReadAsync(c => AccountsAfter(c, last), cancel) is [.., var end] some; last = Ids.Of(end))
         {
             var limits = await LimitsAsync(some, from.Id, cancel);
             var (marks, choices) = await database.ReadAsync(c => (MarksOf(c, some, move, limits), ChoicesOf(c, some, move)), cancel);
             var levels = await LevelsAsync(choices, marks.ToDictionary(m => m.Account, m => m.UpTo), move, cancel);
-            if (rows.Count + marks.Count + levels.Count > MoveWriter.MaxRows)
+            if (newMarks.Count + newLevels.Count + marks.Count + levels.Count > MoveWriter.MaxRows)
                 await SaveAsync();
-            rows.AddRange(marks.Select(m => (Func<Guid, NewRow>)(id => arrived.RowOf(id, m.Account, subject, coverage.To(m.UpTo)))));
-            rows.AddRange(levels.Select(level => (Func<Guid, NewRow>)(_ => level)));
+            newMarks.AddRange(marks);
+            newLevels.AddRange(levels);
         }
-        if (rows.Count > 0)
+        if (newMarks.Count + newLevels.Count > 0)
             await SaveAsync();
 
         // The note outdates all caches, which know no moved mark by its topic. So the transactions are few and large.
-        Task SaveAsync()
+        async Task SaveAsync()
         {
-            var saved = rows;
-            rows = [];
-            return writes.WriteAsync(new(next => [.. saved.Select(row => row(next())), new NewImportNote(next(), target)]));
+            var (savedMarks, savedLevels) = (newMarks, newLevels);
+            (newMarks, newLevels) = ([], []);
+            await writes.WriteAsync(
+                new(next =>
+                    [
+                        .. savedMarks.Select(m => arrived.RowOf(next(), m.Account, subject, coverage.To(m.UpTo))),
+                        .. savedLevels,
+                        new NewImportNote(next(), target),
+                    ]
+                )
+            );
         }
     }
 

@@ -31,7 +31,8 @@ public sealed class AlikeTopics(BoardDatabase database, ChangeFeed feed)
         }
     }
 
-    /// <summary>It leaves out duplicates, topics with a decision, and removed ones with later rows.</summary>
+    /// <summary>Topics that are missing from the result are compared one by one: duplicates, topics with a decision, and removed ones
+    /// with later rows.</summary>
     private Dictionary<Guid, Past> Read(DbConnection connection, IEnumerable<Guid> topics, Guid gone)
     {
         var rows = connection.QueryOnce<(byte[] Id, byte[] Channel, byte[]? Author)>(

@@ -160,6 +160,7 @@ public sealed class TopicDirectory(
             if (!changed.Contains(topic.Key) && topic.Where(p => p.IsLive).MaxBy(p => dates.Of(p.Id)) is { } latest)
                 Known.AddPost(topic.Key, dates.Of(latest.Id), latest.Author);
             // A post that is live but not public is a duplicate. Its original can have just arrived.
+            // ModerationCount watches only the topic for such changes to the posts that it has checked.
             if (topic.Any(p => late.Contains(p.Id) || p is { IsLive: true, IsPublic: false }))
                 feed.Versions.Add(CoreTables.Topic, topic.Key);
             feed.Versions.Add(CoreTables.Post, topic.Key, Known.ChannelOf(topic.Key));

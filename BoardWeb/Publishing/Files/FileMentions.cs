@@ -97,9 +97,12 @@ public sealed class FileMentions(BoardDatabase database, ChangeFeed feed) : IPro
         HashSet<Guid> topics;
         lock (_gate)
             (unread, _unread, topics, _unreadTopics) = (_unread, Guid.AllBitsSet, _unreadTopics, []);
+        var isAll = unread == Guid.Empty;
+        if (isAll)
+            topics.Clear();
         try
         {
-            return _last = unread == Guid.Empty ? await SearchAsync(unread, [], null) : await SearchAsync(unread, topics, _last);
+            return _last = await SearchAsync(unread, topics, isAll ? null : _last);
         }
         catch
         {
