@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Publishing.Moves;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -28,7 +29,7 @@ public sealed class MovedReaders(
     RowDates dates
 )
 {
-    /// <summary>The number of accounts in one query. They need up to twice as many rows in one transaction.</summary>
+    /// <summary>The number of accounts in one query.</summary>
     private const int AtOnce = 1000;
 
     internal static readonly string Levels = $"""
@@ -48,20 +49,32 @@ public sealed class MovedReaders(
     {
         await waiting.SaveWaitingAsync();
         var (move, coverage) = (new Move(from, existing, target, moved), arrived.Now());
+        var subject = existing is null ? target : MovedMarks.SubjectOf(target);
+        List<(Guid Account, Guid UpTo)> newMarks = [];
+        List<NewRow> newLevels = [];
         for (var last = Guid.Empty; await database.ReadAsync(c => AccountsAfter(c, last), cancel) is [.., var end] some; last = Ids.Of(end))
         {
             var limits = await LimitsAsync(some, from.Id, cancel);
             var (marks, choices) = await database.ReadAsync(c => (MarksOf(c, some, move, limits), ChoicesOf(c, some, move)), cancel);
             var levels = await LevelsAsync(choices, marks.ToDictionary(m => m.Account, m => m.UpTo), move, cancel);
-            if (marks.Count + levels.Count == 0)
-                continue;
-            var subject = existing is null ? target : MovedMarks.SubjectOf(target);
-            // The note outdates all caches, which know no moved mark by its topic.
+            if (newMarks.Count + newLevels.Count + marks.Count + levels.Count > MoveWriter.MaxRows)
+                await SaveAsync();
+            newMarks.AddRange(marks);
+            newLevels.AddRange(levels);
+        }
+        if (newMarks.Count + newLevels.Count > 0)
+            await SaveAsync();
+
+        // The note outdates all caches, which know no moved mark by its topic. So the transactions are few and large.
+        async Task SaveAsync()
+        {
+            var (savedMarks, savedLevels) = (newMarks, newLevels);
+            (newMarks, newLevels) = ([], []);
             await writes.WriteAsync(
                 new(next =>
                     [
-                        .. marks.Select(m => arrived.RowOf(next(), m.Account, subject, coverage.To(m.UpTo))),
-                        .. levels,
+                        .. savedMarks.Select(m => arrived.RowOf(next(), m.Account, subject, coverage.To(m.UpTo))),
+                        .. savedLevels,
                         new NewImportNote(next(), target),
                     ]
                 )
