@@ -14,6 +14,8 @@ internal static class BuildsVerb
 
     public static readonly Option<bool> Prepare = Options.Of<bool>("--prepare", "Only generates the boards.");
 
+    public static readonly Option<bool> Lopsided = Options.Of<bool>("--lopsided", "Uses a lopsided old board with as many posts.");
+
     public static Measurement Create()
     {
         var scenario = Options.Of("--scenario", "A file, or the name of one in loadtests/examples.", "topics-members");
@@ -33,7 +35,24 @@ internal static class BuildsVerb
             "builds",
             "Compares the processor time of two builds for the same scenario. Generating its board needs root.",
             Site.Servers(),
-            [scenario, release, plant, tenfold, topics, people, rate, warmUp, turns, rounds, seconds, clients, limit, Data, Prepare],
+            [
+                scenario,
+                release,
+                plant,
+                tenfold,
+                topics,
+                people,
+                rate,
+                warmUp,
+                turns,
+                rounds,
+                seconds,
+                clients,
+                limit,
+                Data,
+                Prepare,
+                Lopsided,
+            ],
             MeasureAsync
         )
         {
@@ -102,5 +121,7 @@ internal static class BuildsVerb
 
     /// <param name="oldest">Of the builds that will run on it.</param>
     public static Task<KeptBoard> BoardAsync(Run run, Build oldest, BoardSize size, CancellationToken cancel) =>
-        KeptBoard.OpenAsync(run.Get(Data) ?? KeptBoard.UsualFolder, oldest, run.Engine, size, run.Port, cancel);
+        KeptBoard.OpenAsync(run.Get(Data) ?? KeptBoard.UsualFolder, oldest, run.Engine, Shaped(run, size), run.Port, cancel);
+
+    public static BoardSize Shaped(Run run, BoardSize size) => run.Get(Lopsided) ? BoardSize.Lopsided(size.Posts) : size;
 }

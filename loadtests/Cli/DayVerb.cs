@@ -22,7 +22,7 @@ internal static class DayVerb
             "day",
             "Finds the highest rate of a day on a busy board, for this checkout and for a release. Needs root.",
             Site.Servers(),
-            [release, BuildsVerb.Data, BuildsVerb.Prepare, posts, people, rate, rounds, seconds, hold, alone],
+            [release, BuildsVerb.Data, BuildsVerb.Prepare, BuildsVerb.Lopsided, posts, people, rate, rounds, seconds, hold, alone],
             MeasureAsync
         );
 

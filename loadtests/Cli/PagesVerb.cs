@@ -22,10 +22,12 @@ internal static class PagesVerb
         var requests = Options.Number("--requests", "Requests for each kind of page and board.", 100, 1, 100_000);
         var only = Options.Many<string>("--only", "Only kinds of pages with one of these texts in their names.");
         var noSearch = Options.Of<bool>("--without-search", "Builds no search index, which is slow. Searches and profiles are left out.");
-        return new("pages", What, Site.Ring(nodes: 1), [posts, small, topics, big, requests, only, noSearch], async (run, cancel) =>
+        Option[] known = [posts, small, topics, big, BuildsVerb.Lopsided, requests, only, noSearch];
+        return new("pages", What, Site.Ring(nodes: 1), known, async (run, cancel) =>
         {
             var all = run.Get(posts);
-            var size = new BoardSize(all, Math.Max(2, all / (run.Get(topics) ?? all / 20)), (run.Get(big) ?? all / 16.0) / all);
+            var even = new BoardSize(all, Math.Max(2, all / (run.Get(topics) ?? all / 20)), (run.Get(big) ?? all / 16.0) / all);
+            var size = BuildsVerb.Shaped(run, even);
             await using var folder = new FolderRing(run.Ring.Folder.TrimEnd('/') + ".small");
             var smallRing = await folder.OpenAsync(run.Server, 1, run.Port + 100, cancel);
             using var few = new MeasuredBoard(smallRing, size with { Posts = run.Get(small) ?? Math.Max(MinPosts, all / 10) });

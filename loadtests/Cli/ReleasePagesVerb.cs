@@ -31,7 +31,7 @@ internal static class ReleasePagesVerb
             "release-pages",
             "Compares pages, searches and posts with a release, on the same rows. Needs root.",
             Site.Servers(),
-            [release, BuildsVerb.Data, BuildsVerb.Prepare, small, posts, hidden, seconds, only],
+            [release, BuildsVerb.Data, BuildsVerb.Prepare, BuildsVerb.Lopsided, small, posts, hidden, seconds, only],
             MeasureAsync
         )
         {
@@ -44,7 +44,11 @@ internal static class ReleasePagesVerb
         async Task<Findings?> MeasureAsync(Run run, CancellationToken cancel)
         {
             var (other, numbers, failures) = (Build.Of(run.Get(release)), new List<ReleasePagesNumbers>(), new List<string>());
-            BoardSize[] sizes = [SizeOf(run.Get(small), 1), SizeOf(run.Get(posts), (int)Math.Round(run.Get(hidden) * BoardRows.Channels))];
+            BoardSize[] sizes =
+            [
+                SizeOf(run.Get(small), 1),
+                SizeOf(run.Get(posts), (int)Math.Round(run.Get(hidden) * BoardSize.UsualChannels)),
+            ];
             foreach (var size in sizes.Where(size => size.Posts > 0))
             {
                 try

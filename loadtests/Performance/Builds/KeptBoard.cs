@@ -34,7 +34,7 @@ internal sealed partial record KeptBoard(string Folder, Engine Engine, BoardSize
     /// <summary>The public topics, oldest first.</summary>
     public List<Guid> Topics => [.. File.ReadLines(Path.Combine(Folder, "topics.csv")).Skip(1).Select(Guid.Parse).Order()];
 
-    public int Members => Size.Accounts - NoMembers;
+    public int Members => Size.Writers - NoMembers;
 
     /// <summary>Generates the board, unless an earlier run has done so. That needs root.</summary>
     /// <param name="boards">The folder of all kept boards.</param>

@@ -2,42 +2,15 @@ using System.Security.Cryptography;
 
 namespace Connect.LoadTests.Performance.Pages;
 
-/// <param name="PostsPerTopic">The mean.</param>
-/// <param name="BigShare">The share of the posts that are in the first topic.</param>
-public sealed record BoardSize(int Posts, int PostsPerTopic, double BigShare)
-{
-    /// <summary>The last channels are for moderators, and the one before them is for members.</summary>
-    public int StaffChannels { get; init; } = 1;
-
-    /// <summary>Posts have one paragraph instead of one to three, and some have <see cref="BoardRows.StaffWord"/>.</summary>
-    public bool HasShortTexts { get; init; }
-
-    /// <summary>Posts have <see cref="EnglishWords"/>. Such a board is kept without its search index.</summary>
-    public bool HasEnglishTexts { get; init; }
-
-    /// <summary>All topics but the first and the last few have the same number of posts.</summary>
-    public bool HasEqualTopics { get; init; }
-
-    public int PublicChannels => BoardRows.Channels - StaffChannels - 1;
-
-    public int Topics => Posts / PostsPerTopic;
-
-    public int Accounts => Math.Max(300, Posts / 100);
-}
-
 /// <summary>
-/// The statements with which a server generates three years of a board. Everything grows with the number of posts, except for channels and
-/// tags. Each row is a function of the number <c>n</c> of a post, so boards of one size differ only in their dates.
+/// The statements with which a server generates years of a board, with the numbers of a <see cref="BoardSize"/>. Each row is a function of
+/// the number <c>n</c> of a post, so boards of one size differ only in their dates.
 /// </summary>
 /// <param name="end">The time of the last post.</param>
-public sealed class BoardRows(BoardSize size, DateTimeOffset end)
+public sealed partial class BoardRows(BoardSize size, DateTimeOffset end)
 {
     /// <summary>The server id in all rows.</summary>
     public const int Origin = 4_000_000;
-
-    public const int Channels = 30;
-
-    public const int Tags = 300;
 
     /// <summary>The topics after the first one that together have a tenth of all posts.</summary>
     public const int LongTopics = 20;
@@ -59,20 +32,23 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
     /// <summary>The rows of one statement, and of each temporary table.</summary>
     private const int AtOnce = 50_000;
 
-    /// <summary>The number of topics that get replies at the same time.</summary>
-    private const int Busy = 2000;
-
     private const string Conversations = "0x000000000000700080006d6573736167";
     private const string Decisions = "decision (id, node, subject_id, property, value, author_id, reason)";
     private const string Posts = "post (id, node, topic_id, author_id, in_reply_to, body)";
     private const string Topics = "topic (id, node, channel_id, author_id, title)";
+    private const string Reactions = "reaction (id, node, post_id, author_id, kind, given)";
     private const string Levels = "attention (id, node, account_id, topic_id, level)";
     private const string Marks = "read_mark (id, node, account_id, subject_id, up_to)";
 
-    private readonly long _step = (long)TimeSpan.FromDays(3 * 365).TotalMilliseconds / size.Posts;
+    private readonly long _step = (long)TimeSpan.FromDays(size.Years * 365).TotalMilliseconds / size.Posts;
 
     /// <summary>Rows of one time differ in this part of their ids. Topics come before posts, and those before all others.</summary>
-    private int _kind = 2;
+    private int _kind = 3;
+
+    /// <summary>The number of topics that get replies at the same time.</summary>
+    private int Busy => size.IsLopsided ? size.Topics / 10 : 2000;
+
+    private int Numbers => Math.Min(AtOnce, size.Posts);
 
     private long Begin => end.ToUnixTimeMilliseconds() - (_step * size.Posts);
 
@@ -92,10 +68,13 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
 
     private string Topic => TopicAt(Place);
 
-    private string Author => Somebody(3);
+    private string Author => size.IsLopsided ? $"IF({Chance(13)} < 2 / 15, {Person($"{Heavy}")}, {Somebody(3)})" : Somebody(3);
+
+    private string Group => Id($"{Begin}", 3);
 
     /// <summary>They must run in one session, which may create temporary tables.</summary>
-    public IEnumerable<string> Statements() => [.. Texts(), .. People(), .. Discussion(), .. Moderation(), .. Private(), .. Reading()];
+    public IEnumerable<string> Statements() =>
+        [.. Texts(), .. People(), .. Discussion(), .. Moderation(), .. Private(), .. Reading(), .. Lopsided()];
 
     /// <summary>A number from 0 to 1. Each purpose has its own sequence.</summary>
     private static string Chance(int purpose) => $"(CRC32((n + 1) * {1_000_003 + (purpose * 7_919_771L)}) / 4294967296e0)";
@@ -106,12 +85,12 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
     private static string Id(string milliseconds, int kind) =>
         $"UNHEX(CONCAT(LPAD(HEX({milliseconds}), 12, '0'), '7{kind:x3}80000000', LPAD(HEX(CRC32({milliseconds} + {kind})), 8, '0')))";
 
-    private static string Text(string table, int purpose) => $"(SELECT text FROM {table} WHERE i = CRC32(n * {purpose}999983) % {AtOnce})";
+    private string Text(string table, int purpose) => $"(SELECT text FROM {table} WHERE i = CRC32(n * {purpose}999983) % {Numbers})";
 
     /// <summary>Posts are made of two of these paragraphs, so that words meet in ever new pairs.</summary>
     private IEnumerable<string> Texts()
     {
-        var (text, numbers) = (new GeneratedText(new(20120601), size.HasEnglishTexts), Enumerable.Range(0, AtOnce));
+        var (text, numbers) = (new GeneratedText(new(20120601), size.HasEnglishTexts), Enumerable.Range(0, Numbers));
         yield return "CREATE TEMPORARY TABLE numbers (i INT PRIMARY KEY)";
         yield return $"INSERT INTO numbers VALUES {string.Join(',', numbers.Select(i => $"({i})"))}";
         (string Table, Func<int, string> Of)[] tables =
@@ -130,7 +109,7 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
 
     private IEnumerable<string> People()
     {
-        var (admin, group) = (Person($"{Administrator}"), Id($"{Begin}", ++_kind));
+        var admin = Person($"{Administrator}");
         var (name, all) = ("CONCAT('person', n)", size.Accounts);
         return
         [
@@ -139,14 +118,14 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
                 "channel (id, node, author_id, slug, title)",
                 Channel("n"),
                 $"{admin}, CONCAT('channel-', n), CONCAT('Channel ', n)",
-                to: Channels
+                to: size.Channels
             ),
             .. Insert(
                 Decisions,
                 New(),
                 $"{Channel("n")}, 'audience', IF(n = {size.PublicChannels}, 'members', 'moderators'), {admin}, ''",
                 from: size.PublicChannels,
-                to: Channels
+                to: size.Channels
             ),
             .. Insert(
                 Decisions,
@@ -155,15 +134,15 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
                 Moderator,
                 to: Moderator + 1
             ),
-            // Every second person has applied, and the last three still wait.
-            .. Insert(Decisions, New(), $"{Person("n")}, 'role', 'reader', {Person("n")}, ''", 2, 10, all),
-            .. Insert(Decisions, New(), $"{Person("n")}, 'role', 'member', {admin}, ''", 2, 10, all - 6),
-            .. Insert(Decisions, group, $"{group}, 'group', 'Regulars', {admin}, ''", to: 1),
+            // Every second writer has applied, and the last three still wait.
+            .. Insert(Decisions, New(), $"{Person("n")}, 'role', 'reader', {Person("n")}, ''", 2, 10, size.Writers),
+            .. Insert(Decisions, New(), $"{Person("n")}, 'role', 'member', {admin}, ''", 2, 10, size.Writers - 6),
+            .. Insert(Decisions, Group, $"{Group}, 'group', 'Regulars', {admin}, ''", to: 1),
             .. Insert(
                 "group_member (id, node, group_id, account_id, present, author_id)",
                 New(),
-                $"{group}, {Person("n")}, 1, {admin}",
-                3,
+                $"{Group}, {Person("n")}, 1, {admin}",
+                size.IsLopsided ? 5 : 3,
                 1,
                 all
             ),
@@ -175,16 +154,19 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
         const string Revisions = "post_revision (id, node, post_id, author_id, kind, body, reason)";
         const string Tagged = "topic_tag (id, node, topic_id, author_id, name, given)";
         var (first, each) = (IdAt($"{Place} * {size.PostsPerTopic}", 2), size.PostsPerTopic);
-        var staffWord = $"IF({Chance(12)} < IF({Place} % {Channels} > {size.PublicChannels}, 0.2, 0.02), '{StaffWord}', NULL)";
-        var body = $"CONCAT_WS('\\n\\n', {Text("beginnings", 1)}, {(size.HasShortTexts ? staffWord : Text("endings", 2))})";
+        var staffWord = $"IF({Chance(12)} < IF({ChannelOf(Place)} > {size.PublicChannels}, 0.2, 0.02), '{StaffWord}', NULL)";
+        var ending = size.HasShortTexts ? staffWord : Text("endings", 2);
+        var body = $"CONCAT_WS('\\n\\n', {Text("beginnings", 1)}, {ending}{(size.IsLopsided ? $", {FileLink}" : "")})";
+        var (edited, deleted, liked) = size.IsLopsided ? (20, 100, 3) : (25, 200, 7);
+        var tag = size.IsLopsided ? $"n DIV {2 * each} % {size.Tags}" : Pick(6, size.Tags, skew: 3);
         return
         [
-            .. Insert(Topics, IdAt("n", 1), $"{Channel($"{Opened} % {Channels}")}, {Author}, {Text("titles", 3)}", each),
+            .. Insert(Topics, IdAt("n", 1), $"{Channel(ChannelOf(Opened))}, {Author}, {Text("titles", 3)}", each),
             .. Insert(Posts, Post, $"{Topic}, {Author}, IF(n % 5 = 3 AND n % {each} > 0, {first}, NULL), {body}"),
             .. Insert(Posts, Post, $"{TopicAt("0")}, {Author}, NULL, '{LastWord}'", from: size.Posts, to: size.Posts + 1),
-            .. Insert(Revisions, New(), $"{Post}, {Author}, 'edit', {Text("beginnings", 4)}, ''", 25, 2),
-            .. Insert(Revisions, New(), $"{Post}, {Author}, 'delete', NULL, ''", 200, 11),
-            .. Insert("reaction (id, node, post_id, author_id, kind, given)", New(), $"{Post}, {Somebody(4)}, 'like', 1", 7),
+            .. Insert(Revisions, New(), $"{Post}, {Author}, 'edit', {Text("beginnings", 4)}, ''", edited, 2),
+            .. Insert(Revisions, New(), $"{Post}, {Author}, 'delete', NULL, ''", deleted, 11),
+            .. Insert(Reactions, New(), $"{Post}, {Somebody(4)}, 'like', 1", liked),
             .. Insert(
                 "mention (id, node, text_id, post_id, topic_id, account_id, author_id, kind, named)",
                 New(),
@@ -200,22 +182,23 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
                 9,
                 where: $"{Place} > {LongTopics}"
             ),
-            .. Insert(Tagged, New(), $"{Topic}, {Author}, CONCAT('tag', {Pick(6, Tags, skew: 3)}), 1", 2 * each),
-            .. Insert(Tagged, New(), $"{Topic}, {Author}, CONCAT('tag', {Pick(7, Tags, skew: 3)}), 1", 2 * each),
+            .. Insert(Tagged, New(), $"{Topic}, {Author}, CONCAT('tag', {tag}), 1", 2 * each),
+            .. Insert(Tagged, New(), $"{Topic}, {Author}, CONCAT('tag', {Pick(7, size.Tags, skew: 3)}), 1", 2 * each),
         ];
     }
 
-    /// <summary>The last five held posts and the last three reports still wait.</summary>
+    /// <summary>The last five held posts and the last three reports still wait. On a lopsided board, five in six do.</summary>
     private IEnumerable<string> Moderation()
     {
         var (moderator, report) = (Person($"{Moderator}"), New());
+        var (handled, reported) = (size.IsLopsided ? 6 : 1, size.PostsPerReport);
         return
         [
             .. Insert(Decisions, New(), $"{Topic}, 'locked', '1', {moderator}, ''", 50 * size.PostsPerTopic, 33 * size.PostsPerTopic),
             .. Insert(Decisions, New(), $"{Post}, 'waits', 'wait:new', {Author}, ''", 100, 7),
-            .. Insert(Decisions, New(), $"{Post}, 'waits', '', {moderator}, ''", 100, 7, size.Posts - 500),
-            .. Insert("report (id, node, post_id, author_id, reason)", report, $"{Post}, {Somebody(8)}, 'rude'", 500, 19),
-            .. Insert(Decisions, New(), $"{report}, 'handled', '1', {moderator}, ''", 500, 19, size.Posts - 1500),
+            .. Insert(Decisions, New(), $"{Post}, 'waits', '', {moderator}, ''", 100 * handled, 7, size.Posts - 500),
+            .. Insert("report (id, node, post_id, author_id, reason)", report, $"{Post}, {Somebody(8)}, 'rude'", reported, 19),
+            .. Insert(Decisions, New(), $"{report}, 'handled', '1', {moderator}, ''", reported * handled, 19, size.Posts - (3 * reported)),
         ];
     }
 
@@ -223,14 +206,14 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
     private IEnumerable<string> Private()
     {
         const string Participants = "participant (id, node, topic_id, account_id, present, author_id)";
-        const int Every = 300;
-        var (topic, one, other) = (New(), OftenMember(9), Person($"10 + {Pick(10, size.Accounts - 20)}"));
+        var every = size.PostsPerConversation;
+        var (topic, one, other) = (New(), OftenMember(9), Person($"10 + {Pick(10, size.Writers - 20)}"));
         return
         [
-            .. Insert(Topics, topic, $"{Conversations}, {one}, {Text("titles", 5)}", Every),
-            .. new[] { one, other }.SelectMany(person => Insert(Participants, New(), $"{topic}, {person}, 1, {one}", Every)),
+            .. Insert(Topics, topic, $"{Conversations}, {one}, {Text("titles", 5)}", every),
+            .. new[] { one, other }.SelectMany(person => Insert(Participants, New(), $"{topic}, {person}, 1, {one}", every)),
             .. new[] { one, other, one }.SelectMany(
-                (by, i) => Insert(Posts, New(), $"{topic}, {by}, NULL, {Text("beginnings", 6 + i)}", Every)
+                (by, i) => Insert(Posts, New(), $"{topic}, {by}, NULL, {Text("beginnings", 6 + i)}", every)
             ),
             .. Insert("bookmark (id, node, account_id, post_id, saved)", New(), $"{OftenMember(11)}, {Post}, 1", 100, 1),
         ];
@@ -286,12 +269,14 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
 
     private string TopicAt(string number) => IdAt($"{number} * {size.PostsPerTopic}", 1);
 
-    private string Channel(string number) => Id($"{Begin - Channels} + ({number})", 1);
+    private string ChannelOf(string topic) => size.IsLopsided ? LopsidedChannelOf(topic) : $"{topic} % {size.Channels}";
 
-    private string Person(string number) => Id($"{Begin - Channels - size.Accounts} + ({number})", 0);
+    private string Channel(string number) => Id($"{Begin - size.Channels} + ({number})", 1);
+
+    private string Person(string number) => Id($"{Begin - size.Channels - size.Accounts} + ({number})", 0);
 
     /// <summary>A few people do most of everything.</summary>
-    private string Somebody(int purpose) => Person(Pick(purpose, size.Accounts, skew: 3));
+    private string Somebody(int purpose) => Person(Pick(purpose, size.Writers, skew: 3));
 
     private string OftenMember(int purpose) => $"IF({Chance(purpose + 20)} < 0.1, {Person($"{Member}")}, {Somebody(purpose)})";
 }

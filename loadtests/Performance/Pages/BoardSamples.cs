@@ -7,7 +7,7 @@ namespace Connect.LoadTests.Performance.Pages;
 /// <param name="Topics">The public ones, oldest first.</param>
 /// <param name="Posts">Public posts from the whole board.</param>
 /// <param name="BigPosts">Public posts from the whole first topic.</param>
-/// <param name="People">By their numbers.</param>
+/// <param name="People">The writers, by their numbers.</param>
 public sealed record BoardSamples(List<Guid> Topics, List<Guid> Posts, List<Guid> BigPosts, List<Guid> People, Guid Group)
 {
     private const string IsPublic =
@@ -28,7 +28,7 @@ public sealed record BoardSamples(List<Guid> Topics, List<Guid> Posts, List<Guid
                 """
             ),
             Ids($"SELECT p.id FROM post p WHERE p.topic_id = 0x{topics[0]:N} AND CRC32(RIGHT(p.id, 4)) % 10 = 0 AND {IsPublic}"),
-            Ids($"SELECT id FROM account WHERE node = {BoardRows.Origin} AND name LIKE 'person%'"),
+            Ids($"SELECT id FROM account WHERE node = {BoardRows.Origin} AND name LIKE 'person%' ORDER BY id LIMIT {size.Writers}"),
             Ids("SELECT subject_id FROM decision WHERE property = 'group'")[0]
         );
 

@@ -19,9 +19,6 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
     /// <summary>The number of people with a token of the API.</summary>
     private const int Tokens = 200;
 
-    private const string Tables =
-        "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND table_type = 'BASE TABLE'";
-
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2),
         IndexTimeout = TimeSpan.FromMinutes(30);
 
@@ -54,7 +51,7 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
         killed.Send(KillSignal.Kill);
         await Poll.UntilAsync("the board has ended", () => Task.FromResult(!killed.IsAlive), cancel);
         var topics = await SqlAsync(c => c.ExecuteScalar<int>($"SELECT COUNT(*) FROM topic WHERE node = {BoardRows.Origin}"), cancel);
-        if (topics > 0 && (topics < size.Topics || topics > size.Topics + (size.Posts / 100)))
+        if (topics > 0 && (topics < size.Topics || topics > size.Topics + (2 * size.Posts / size.PostsPerConversation)))
             throw new MeasurementException($"{ring.Folder} has a board of another size. Use a new folder.");
         if (topics == 0)
         {
@@ -62,7 +59,7 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
             await SqlAsync(c => c.Execute("SET sql_log_bin = 0"), cancel);
             foreach (var sql in new BoardRows(size, DateTimeOffset.UtcNow.AddMinutes(-5)).Statements())
                 await SqlAsync(c => c.Execute(sql), cancel);
-            await SqlAsync(Analyze, cancel);
+            await SqlAsync(ServerRows.Analyze, cancel);
             _fillSeconds = Clock.Milliseconds(began, Clock.Now) / 1000;
         }
         await ReadSamplesAsync(cancel);
@@ -70,8 +67,6 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
     }
 
     internal async Task ReadSamplesAsync(CancellationToken cancel) => Samples = await SqlAsync(c => BoardSamples.Read(c, size), cancel);
-
-    internal static int Analyze(DbConnection server) => server.Execute($"ANALYZE TABLE {string.Join(',', server.Query<string>(Tables))}");
 
     /// <summary>Starts the board, again if it runs.</summary>
     /// <param name="withSearch">If false, a folder takes the place of the index, so that the board builds none.</param>
@@ -155,21 +150,7 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
         return BulkRows.InsertAsync(_server, "account (id, node, name, name_key)", [row], cancel);
     }
 
-    /// <summary>The rows that the server has read since its start, also those that it has only seen in an index.</summary>
-    public Task<long> RowsReadAsync(CancellationToken cancel) =>
-        SqlAsync(
-            c =>
-                c.Query<(string Name, long Value)>("SHOW GLOBAL STATUS LIKE 'Handler%'")
-                    .Sum(status =>
-                        status.Name switch
-                        {
-                            "Handler_icp_attempts" => status.Value,
-                            "Handler_icp_match" => -status.Value,
-                            _ => status.Name.StartsWith("Handler_read", StringComparison.Ordinal) ? status.Value : 0,
-                        }
-                    ),
-            cancel
-        );
+    public Task<long> RowsReadAsync(CancellationToken cancel) => SqlAsync(ServerRows.Read, cancel);
 
     public async Task<BoardNumbers> NumbersAsync(CancellationToken cancel) =>
         new(
@@ -215,7 +196,7 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
         await InsertAsync("api_token_grant (id, node, token_id, scopes)", Tokens, i => $"0x{ids[i]:N}, 'read'");
 
         string Token(int number) =>
-            $"0x{Samples.People[BoardRows.Member + (number * (size.Accounts / (Tokens + 1)))]:N}, "
+            $"0x{Samples.People[BoardRows.Member + (number * (size.Writers / (Tokens + 1)))]:N}, "
             + $"0x{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(TokenOf(number))))}, '', 0";
 
         Task InsertAsync(string into, int rows, Func<int, string> values) =>

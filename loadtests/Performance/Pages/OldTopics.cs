@@ -65,7 +65,7 @@ public static class OldTopics
             using var server = node.OpenAsRoot((int)Timeout.TotalSeconds);
             foreach (var sql in new BoardRows(board.Size, end).Statements().Prepend("SET sql_log_bin = 0"))
                 await server.RunAsync(c => c.Execute(sql), Timeout, cancel);
-            await server.RunAsync(MeasuredBoard.Analyze, Timeout, cancel);
+            await server.RunAsync(ServerRows.Analyze, Timeout, cancel);
         }
     }
 }

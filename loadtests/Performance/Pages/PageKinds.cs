@@ -8,6 +8,7 @@ public enum Reader
     Thorough = BoardRows.Thorough,
     Moderator = BoardRows.Moderator,
     Follower = BoardRows.Follower,
+    ChannelModerator = BoardRows.ChannelModerator,
     Guest,
 
     /// <summary>A token of the member.</summary>
@@ -232,7 +233,9 @@ public sealed class PageKinds(MeasuredBoard board)
             new("unread topics of somebody who read everything", Reader.Thorough, () => "/unread"),
             Member("list of tags", () => "/tags"),
             Moderator("front page", () => "/"),
+            new("moderator of a channel: any topic", Reader.ChannelModerator, () => $"/t/{Topic}"),
         }
+            .Where(kind => kind.Reader != Reader.ChannelModerator || board.Size.IsLopsided)
             .Select(kind => kind with { AfterPostIn = () => Topic })
             .Append(Member("the big topic, last page", () => $"/t/{Big}?end=1") with { AfterPostIn = () => Big })
             .Select(kind => kind with { Name = $"{kind.Name}, after a new post" });
