@@ -15,6 +15,9 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
 {
     public const int PageSize = 50;
 
+    /// <summary>For <see cref="IsTwin"/>. Most people have few files, so the server would search all those of the author.</summary>
+    internal const string Twins = "file t FORCE INDEX (by_content)";
+
     /// <summary>A condition: the files <c>t</c> and <c>f</c> come from the same upload.</summary>
     internal const string IsTwin = "t.content_id = f.content_id AND t.author_id = f.author_id AND t.id <> f.id";
 
@@ -50,7 +53,7 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
 
     /// <summary>Two nodes can finish the same upload. Their files share one content, so the erasure of one counts for both.</summary>
     private static readonly string ErasedTwin = $"""
-        (SELECT t.id FROM file t WHERE f.width = 0 AND {IsTwin} AND {Folding.Ever("t.id", Erasure.Property)} ORDER BY t.id LIMIT 1)
+        (SELECT t.id FROM {Twins} WHERE f.width = 0 AND {IsTwin} AND {Folding.Ever("t.id", Erasure.Property)} ORDER BY t.id LIMIT 1)
         """;
 
     private static string Columns =>
@@ -72,7 +75,7 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
     {
         if (of.Count == 0)
             return [];
-        const string Sql = $"SELECT t.id FROM file f JOIN file t ON {IsTwin} WHERE f.id IN @ids";
+        const string Sql = $"SELECT t.id FROM file f JOIN {Twins} ON {IsTwin} WHERE f.id IN @ids";
         var twins = await database.ReadAsync(c => c.Query<byte[]>(Sql, new { ids = of.Select(Ids.Bytes) }).AsList(), cancel);
         return await FindAsync([.. twins.ConvertAll(Ids.Of).Except(of)], cancel);
     }

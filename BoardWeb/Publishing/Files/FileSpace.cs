@@ -39,7 +39,7 @@ public sealed class FileSpace(BoardDatabase database, TimeProvider time)
     /// <summary>Of the files from one upload, an unused one is listed only if it is the first and no other is used.</summary>
     private static readonly string IsListed = $"""
         {IsKept} AND NOT {FileReader.HasPrivateUse} AND NOT ({FileReader.IsUnused}
-          AND EXISTS (SELECT 1 FROM file t WHERE {FileReader.IsTwin}
+          AND EXISTS (SELECT 1 FROM {FileReader.Twins} WHERE {FileReader.IsTwin}
             AND (t.id < f.id OR EXISTS (SELECT 1 FROM file_use o WHERE o.file_id = t.id AND o.topic_id <> 0x{Guid.Empty:N}))))
         """;
 
