@@ -19,7 +19,7 @@ public sealed class ChannelFiles(BoardDatabase database, ChangeFeed feed)
         """;
 
     private readonly Cache<int, (long Count, long Bytes)?> _known = new(1, feed.Versions, (_, _) =>
-        feed.Versions.Of(CoreTables.FileUse, CoreTables.Decision)
+        Math.Max(feed.Versions.Of(CoreTables.FileUse), feed.Versions.Of(Erasure.Property, CoreTables.Decision))
     );
 
     /// <summary>Null if the server does not answer in time.</summary>
