@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Reading.Search;
 using Connect.Node;
 using Connect.Node.Settings;
 using Microsoft.Extensions.DependencyInjection;
@@ -36,10 +37,13 @@ internal sealed class MeteredBoard : IAsyncDisposable
 
     private bool HasReadTopics => Node.Service<TopicRenewal>().IsDone && Node.Service<PostsWithParts>().IsComplete;
 
-    public static async Task<MeteredBoard> StartAsync()
+    /// <param name="fill">Inserts rows before the board starts. The search index then gets them too.</param>
+    public static async Task<MeteredBoard> StartAsync(Func<Server, Task>? fill = null)
     {
         var server = await Server.StartAsync(Engine.MariaDB);
         await BoardNode.CreateRingAsync(server);
+        if (fill is not null)
+            await fill(server);
         var board = new MeteredBoard(server);
         Activity.Current = null;
         // The writer and the queue of read marks inherit the trace. Pages get one connection, because each prepares its own statements.
@@ -49,6 +53,8 @@ internal sealed class MeteredBoard : IAsyncDisposable
         await board.Node.ReadyAsync();
         // If the daemon's first answer comes after the feed has started, the board is ready while it still has to read its topics again.
         await Wait.UntilAsync(() => Task.FromResult(board.HasReadTopics), "the topics are read");
+        if (fill is not null)
+            await board.Node.Service<SearchIndexer>().CatchUpAsync(CancellationToken.None).WaitAsync(Wait.Deadline);
         // First, or it could restart a service that fails while it is stopped.
         await board.Node.Service<ServiceRestarter>().StopAsync(CancellationToken.None);
         foreach (var service in board.Node.App.Services.GetServices<IHostedService>().OfType<BackgroundService>())
@@ -115,6 +121,13 @@ internal sealed class MeteredBoard : IAsyncDisposable
         );
     }
 
+    /// <summary>What the loops of the board do once a second.</summary>
+    public async Task TickAsync()
+    {
+        await Node.Service<Heartbeats>().BeatAsync(CancellationToken.None);
+        await Node.StepAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
         await Node.DisposeAsync();
@@ -129,13 +142,6 @@ internal sealed class MeteredBoard : IAsyncDisposable
             .AddSingleton(new PageLag(TimeSpan.MaxValue))
             .Configure<HostOptions>(host => host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore)
             .AddLogging(log => log.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None));
-
-    /// <summary>What the loops of the board do once a second.</summary>
-    private async Task TickAsync()
-    {
-        await Node.Service<Heartbeats>().BeatAsync(CancellationToken.None);
-        await Node.StepAsync();
-    }
 
     private Task TracedAsync(Func<Task> work) =>
         Task.Run(() =>
