@@ -21,7 +21,7 @@ public sealed class DraftsModel(DraftStore drafts, TopicReader topics, PostReade
         if (Me is not { } me)
             return Challenge();
         var found = await drafts.ListAsync(me, cancel);
-        var edited = await posts.FindAsync([.. Subjects(found, FormPlace.Edit)], User, cancel);
+        var edited = await posts.Uncounted.FindAsync([.. Subjects(found, FormPlace.Edit)], User, cancel);
         var titles = (
             await topics.FindAsync(
                 [.. Subjects(found, FormPlace.Reply, FormPlace.Note).Concat(edited.Values.Select(p => p.Topic)).Distinct()],

@@ -86,7 +86,7 @@ internal sealed class OldTargets(
         (await places.FindMergedAsync(id, user, cancel) ?? await topics.FindAsync(id, user, cancel))?.Address;
 
     private async Task<string?> PostAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
-        await posts.FindAsync(await places.FindMovedAsync(id, cancel) ?? id, user, cancel) is { IsDeleted: false } post
+        await posts.Uncounted.FindAsync(await places.FindMovedAsync(id, cancel) ?? id, user, cancel) is { IsDeleted: false } post
             ? post.Address
             : null;
 

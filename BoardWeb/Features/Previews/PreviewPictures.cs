@@ -21,7 +21,7 @@ internal static class PreviewPictures
     )
     {
         if (
-            await posts.FindAsync(id, context.User, context.RequestAborted) is not { } post
+            await posts.Uncounted.FindAsync(id, context.User, context.RequestAborted) is not { } post
             || !previews.ShownIn(post).Any(card => card.Row.Id == preview)
             || await database.ReadAsync(c => PreviewTable.PictureOf(c, preview), context.RequestAborted) is not { } bytes
             || FileKind.Of(bytes) is not { IsPicture: true } kind

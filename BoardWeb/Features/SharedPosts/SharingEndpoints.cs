@@ -23,7 +23,7 @@ internal static class SharingEndpoints
     }
 
     private static async Task<IResult> GetAsync(Guid id, ApiCall call, PostReader posts, SharingDirectory sharing) =>
-        await posts.FindAsync(id, call.User, call.Cancel) is { } post
+        await posts.Uncounted.FindAsync(id, call.User, call.Cancel) is { } post
             ? Results.Ok(new SharingItem(!post.IsDeleted && await sharing.IsSharedNowAsync(post, call.Cancel)))
             : NoPost();
 

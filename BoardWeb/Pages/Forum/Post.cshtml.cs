@@ -81,7 +81,7 @@ public sealed class PostModel(
     public async Task<IActionResult> OnGetAsync(Guid id, string? old, Guid? from, CancellationToken cancel)
     {
         if (old is null && await places.FindMovedAsync(id, cancel) is { } moved)
-            return await posts.FindAsync(moved, User, cancel) is { } there ? LocalRedirect(there.Address) : NotFound();
+            return await posts.Uncounted.FindAsync(moved, User, cancel) is { } there ? LocalRedirect(there.Address) : NotFound();
         if (!await LoadAsync(id, cancel))
             return NotFound();
         Body = Post.Source;

@@ -121,7 +121,7 @@ public sealed class TopicPageReader(
 
     /// <summary>The post that the user replies to; null if it is not a public post of this topic.</summary>
     public async Task<PostView?> FindAnsweredAsync(TopicView topic, Guid? id, ClaimsPrincipal user, CancellationToken cancel) =>
-        id is { } answered && await posts.FindAsync(answered, user, cancel) is { IsHeld: false } post && post.Topic == topic.Id
+        id is { } answered && await posts.Uncounted.FindAsync(answered, user, cancel) is { IsHeld: false } post && post.Topic == topic.Id
             ? post
             : null;
 }

@@ -72,7 +72,7 @@ public sealed class UnreadModel(TopicReader topics, TopicRows rows, Unread unrea
         CancellationToken cancel
     )
     {
-        if (await posts.FindAsync(post, User, cancel) is not { } first)
+        if (await posts.Uncounted.FindAsync(post, User, cancel) is not { } first)
             return NotFound();
         var list = first.Channel == Conversations.Channel ? "/messages" : "/unread";
         return WrittenOrErrorPage(list, await again.MarkAsync(Me!.Value, first, cancel));

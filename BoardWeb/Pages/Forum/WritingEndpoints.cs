@@ -123,7 +123,7 @@ internal static class WritingEndpoints
 
     /// <summary>Returns the start of a reply that quotes a post, as plain text.</summary>
     private static async Task<IResult> QuoteAsync(Guid post, ClaimsPrincipal user, PostReader posts, CancellationToken cancel) =>
-        await posts.FindAsync(post, user, cancel) is { IsDeleted: false } quoted
+        await posts.Uncounted.FindAsync(post, user, cancel) is { IsDeleted: false } quoted
             ? Results.Text(PostRules.Quote(quoted.Writer, quoted.ShownBody, quoted.Address))
             : Results.NotFound();
 

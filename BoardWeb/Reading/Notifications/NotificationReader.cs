@@ -166,7 +166,7 @@ public sealed class NotificationReader(
         var silent = await scopes.SilentAsync(scope, page.Select(p => p.Topic), cancel);
         page.RemoveAll(p => !p.IsClosing && p.Kind != NotificationKind.Decision && silent.Contains(p.Topic));
         var visible = (await topics.FindAsync([.. page.Select(p => p.Topic).Distinct()], user, cancel)).ToDictionary(t => t.Id);
-        var written = await posts.FindAsync([.. page.Where(NeedsPost).Select(p => p.Post).Distinct()], user, cancel);
+        var written = await posts.Uncounted.FindAsync([.. page.Where(NeedsPost).Select(p => p.Post).Distinct()], user, cancel);
         var (decided, titles, groups) = await database.ReadAsync(
             c =>
             {

@@ -37,7 +37,7 @@ public sealed class PublicNotifications(BoardDatabase database, ReadAccess acces
         var found = await database.ReadAsync(c => c.QueryOnce<(byte[] Id, byte[] Post, string Kind)>(sql, values), cancel);
         found = [.. found.OrderByDescending(row => dates.Of(Ids.Of(row.Id)))];
         var rows = found.Take(limit).Select(row => (Id: Ids.Of(row.Id), Post: Ids.Of(row.Post), row.Kind)).ToList();
-        var written = (await posts.FindAsync(rows.ConvertAll(row => row.Post), viewer, cancel)).Values;
+        var written = (await posts.Uncounted.FindAsync(rows.ConvertAll(row => row.Post), viewer, cancel)).Values;
         var places = await topics.FindAsync([.. written.Select(post => post.Topic).Distinct()], viewer, cancel);
         var items =
             from row in rows
