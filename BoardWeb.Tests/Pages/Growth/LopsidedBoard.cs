@@ -127,7 +127,8 @@ internal sealed partial class LopsidedBoard(BoardSize size) : IAsyncDisposable
     private Dictionary<string, string> ReadValues(DbConnection server)
     {
         var topics = IdsOf(server, "SELECT t.id FROM topic t JOIN channel c ON c.id = t.channel_id AND c.slug = 'channel-0' ORDER BY t.id");
-        _elsewhere = topics[topics.Count / 2];
+        // A post in a topic that somebody follows would be news for them.
+        _elsewhere = topics.Except(IdsOf(server, "SELECT topic_id FROM attention UNION SELECT topic_id FROM mention")).First();
         var word = GeneratedText.WordAt(1);
         return new()
         {
