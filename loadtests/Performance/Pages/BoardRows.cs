@@ -206,7 +206,7 @@ public sealed partial class BoardRows(BoardSize size, DateTimeOffset end)
     private IEnumerable<string> Private()
     {
         const string Participants = "participant (id, node, topic_id, account_id, present, author_id)";
-        var every = size.PostsPerConversation;
+        var (every, saved) = (size.PostsPerConversation, size.IsLopsided ? 25 : 100);
         var (topic, one, other) = (New(), OftenMember(9), Person($"10 + {Pick(10, size.Writers - 20)}"));
         return
         [
@@ -215,7 +215,7 @@ public sealed partial class BoardRows(BoardSize size, DateTimeOffset end)
             .. new[] { one, other, one }.SelectMany(
                 (by, i) => Insert(Posts, New(), $"{topic}, {by}, NULL, {Text("beginnings", 6 + i)}", every)
             ),
-            .. Insert("bookmark (id, node, account_id, post_id, saved)", New(), $"{OftenMember(11)}, {Post}, 1", 100, 1),
+            .. Insert("bookmark (id, node, account_id, post_id, saved)", New(), $"{OftenMember(11)}, {Post}, 1", saved, 1),
         ];
     }
 
