@@ -37,7 +37,7 @@ internal sealed class MeteredBoard : IAsyncDisposable
 
     private bool HasReadTopics => Node.Service<TopicRenewal>().IsDone && Node.Service<PostsWithParts>().IsComplete;
 
-    /// <param name="fill">Inserts rows before the board starts. The search index then gets them too.</param>
+    /// <param name="fill">Inserts rows before the board starts. The search then stays on, and indexes new posts by itself.</param>
     public static async Task<MeteredBoard> StartAsync(Func<Server, Task>? fill = null)
     {
         var server = await Server.StartAsync(Engine.MariaDB);
@@ -59,7 +59,7 @@ internal sealed class MeteredBoard : IAsyncDisposable
         await board.Node.Service<ServiceRestarter>().StopAsync(CancellationToken.None);
         foreach (var service in board.Node.App.Services.GetServices<IHostedService>().OfType<BackgroundService>())
         {
-            if (service is not ReadMarks)
+            if (service is not ReadMarks && (fill is null || service is not SearchIndexer))
                 await service.StopAsync(CancellationToken.None);
             // Readiness needs these, and they send no statements. They go on outside the trace.
             if (service is DaemonProbe or DatabaseProbe or PauseWatch)

@@ -55,7 +55,7 @@ public sealed partial class GrowthTests
             var (few, many, status) = await LeastAsync(small, large, route, visitor);
             var line = $"{few, 7}{many, 7} rows, {(int)status} for {visitor, -17}{route}\n";
             table.Append(line);
-            if (Grows(few, many) || status is HttpStatusCode.TooManyRequests or HttpStatusCode.InternalServerError)
+            if (Grows(few, many) || status is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError)
                 faults.Append(line);
             if (status == HttpStatusCode.OK)
                 answered.Add(route);

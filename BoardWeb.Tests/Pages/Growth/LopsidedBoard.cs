@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.LoadTests.Performance.Pages;
 using Connect.Node.Database;
@@ -67,6 +68,7 @@ internal sealed partial class LopsidedBoard(BoardSize size) : IAsyncDisposable
         await _board!.TickAsync();
         await Node.Service<WriteBatcher>()
             .WriteAsync(new(next => [new NewRow(next(), CoreTables.Post, [_elsewhere, _people[^1], null, "A reply", null])]));
+        await Node.Service<SearchIndexer>().CatchUpAsync(CancellationToken.None);
         // A new address, so that no cached page answers.
         var address = $"{Value().Replace(route, value => _values[value.Value])}{(route.Contains('?') ? '&' : '?')}n={++_requests}";
         var http = _clients[(visitor, route.StartsWith("/api/", StringComparison.Ordinal))];
