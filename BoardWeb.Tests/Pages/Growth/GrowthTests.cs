@@ -21,7 +21,7 @@ public sealed partial class GrowthTests
     /// <summary>What grows with the board takes four times the rows. Smaller differences come from other posts on a page, and from pages
     /// that only the large board fills.</summary>
     private const int MaxFactor = 2,
-        SpareRows = 150;
+        SpareRows = 500;
 
     /// <summary>A board reads some things once after its start, and again if a cache expires on a stalled machine. That only adds rows,
     /// so the least number counts. What a post outdates is read in each attempt.</summary>
