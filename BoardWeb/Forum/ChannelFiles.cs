@@ -18,22 +18,22 @@ public sealed class ChannelFiles(BoardDatabase database, ChangeFeed feed)
           WHERE u.file_id = f.id AND u.author_id = f.author_id AND COALESCE(t.channel_id, ch.id) <> X'{Conversations.Channel:N}')
         """;
 
-    private readonly Cache<int, (long Count, long Bytes)?> _known = new(1, feed.Versions, (_, _) =>
+    private readonly Cache<int, (long Count, long Bytes)> _known = new(1, feed.Versions, (_, _) =>
         Math.Max(feed.Versions.Of(CoreTables.FileUse), feed.Versions.Of(Erasure.Property, CoreTables.Decision))
     );
 
     /// <summary>Null if the server does not answer in time.</summary>
-    public ValueTask<(long Count, long Bytes)?> SumAsync(CancellationToken cancel) => _known.GetAsync(0, ReadAsync, cancel);
-
-    private async Task<(long Count, long Bytes)?> ReadAsync()
+    public async ValueTask<(long Count, long Bytes)?> SumAsync(CancellationToken cancel)
     {
         try
         {
-            return await database.ReadAsync(c => c.QuerySingle<(long, long)>(Sql));
+            return await _known.GetAsync(0, ReadAsync, cancel);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {
             return null;
         }
     }
+
+    private async Task<(long Count, long Bytes)> ReadAsync() => await database.ReadAsync(c => c.QuerySingle<(long, long)>(Sql));
 }

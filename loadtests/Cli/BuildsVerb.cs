@@ -14,7 +14,10 @@ internal static class BuildsVerb
 
     public static readonly Option<bool> Prepare = Options.Of<bool>("--prepare", "Only generates the boards.");
 
-    public static readonly Option<bool> Lopsided = Options.Of<bool>("--lopsided", "Uses a lopsided old board with as many posts.");
+    public static readonly Option<bool> Lopsided = Options.Of<bool>(
+        "--lopsided",
+        "Uses a lopsided old board with as many posts. Other options for the shape of the board have no effect."
+    );
 
     public static Measurement Create()
     {

@@ -31,7 +31,7 @@ internal static class ReleasePagesVerb
             "release-pages",
             "Compares pages, searches and posts with a release, on the same rows. Needs root.",
             Site.Servers(),
-            [release, BuildsVerb.Data, BuildsVerb.Prepare, BuildsVerb.Lopsided, small, posts, hidden, seconds, only],
+            [release, BuildsVerb.Data, BuildsVerb.Prepare, small, posts, hidden, seconds, only],
             MeasureAsync
         )
         {

@@ -21,7 +21,7 @@ public sealed partial class GrowthTests
     /// <summary>What grows with the board takes four times the rows. Smaller differences come from other posts on a page, and from pages
     /// that only the large board fills.</summary>
     private const int MaxFactor = 2,
-        SpareRows = 500;
+        SpareRows = 150;
 
     /// <summary>A board reads some things once after its start, and again if a cache expires on a stalled machine. That only adds rows,
     /// so the least number counts. What a post outdates is read in each attempt.</summary>
@@ -48,6 +48,7 @@ public sealed partial class GrowthTests
             large = new(SizeOf(4 * SmallPosts));
         await Task.WhenAll(small.StartAsync(), large.StartAsync());
         var (table, faults, answered) = (new StringBuilder(), new StringBuilder(), new HashSet<string>());
+        Assert.All(Routes().Where(route => !small.Has(route)), route => Assert.Matches(@"\$(drawing|gallery|ride|collection)", route));
         List<string> routes = [.. Routes().Where(small.Has).Except(Listed())];
         foreach (var route in routes)
         foreach (var visitor in Enum.GetValues<Visitor>())
@@ -55,7 +56,7 @@ public sealed partial class GrowthTests
             var (few, many, status) = await LeastAsync(small, large, route, visitor);
             var line = $"{few, 7}{many, 7} rows, {(int)status} for {visitor, -17}{route}\n";
             table.Append(line);
-            if (Grows(few, many) || status is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError)
+            if (Grows(few, many) || IsRefused(status))
                 faults.Append(line);
             if (status == HttpStatusCode.OK)
                 answered.Add(route);
@@ -73,6 +74,9 @@ public sealed partial class GrowthTests
     public void The_manual_lists_only_routes_that_exist() => Assert.Empty(Listed().Except(Routes()));
 
     private static BoardSize SizeOf(int posts) => BoardSize.Lopsided(posts) with { PostsPerReport = PostsPerReport };
+
+    private static bool IsRefused(HttpStatusCode status) =>
+        status is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
 
     private static bool Grows(long few, long many) => many > (few * MaxFactor) + SpareRows;
 
@@ -105,9 +109,10 @@ public sealed partial class GrowthTests
             var answers = await Task.WhenAll(small.MeasureAsync(route, visitor), large.MeasureAsync(route, visitor));
             few = Math.Min(few, answers[0].Rows);
             many = Math.Min(many, answers[1].Rows);
+            var status = answers.Max(answer => answer.Status);
             // Rows that both boards read only once could hide a growth, so only a small difference ends the attempts.
-            if (many <= few + SpareRows || attempt == Attempts)
-                return (few, many, answers.Max(answer => answer.Status));
+            if (many <= few + SpareRows || attempt == Attempts || IsRefused(status))
+                return (few, many, status);
         }
     }
 

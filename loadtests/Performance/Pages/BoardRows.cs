@@ -238,7 +238,8 @@ public sealed partial class BoardRows(BoardSize size, DateTimeOffset end)
             $"""
                 INSERT INTO {Marks}
                 SELECT CONCAT(LEFT(latest, 6), 0x7{++_kind:x3}, RIGHT(latest, 8)), {Origin}, {Person($"{person}")}, topic_id, latest
-                FROM (SELECT topic_id, MAX(id) AS latest FROM post GROUP BY topic_id) t WHERE CRC32(RIGHT(topic_id, 4)) % {every} = 0
+                FROM (SELECT topic_id, MAX(id) AS latest, ROW_NUMBER() OVER (ORDER BY topic_id) AS n FROM post GROUP BY topic_id) t
+                WHERE n % {every} = 0
                 """;
     }
 
