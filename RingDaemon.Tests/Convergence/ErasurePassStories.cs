@@ -24,6 +24,9 @@ public abstract class ErasurePassStories(TestServers servers, Engine engine)
         Topic = Id(1, Posts),
         Author = Id(1, Posts + 1);
 
+    /// <summary>The rule for galleries reads the list of all erasures, and looks for a file with each id.</summary>
+    private const int RowsForGalleries = 2 * Posts;
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -48,7 +51,7 @@ public abstract class ErasurePassStories(TestServers servers, Engine engine)
               {Erasing(5, closed, Erasure.Account)}
             """
         );
-        Assert.InRange(await RowsAsync(server, () => FinishAsync(passes, isRegular: false)), 1, Posts / 2);
+        Assert.InRange(await RowsAsync(server, () => FinishAsync(passes, isRegular: false)), 1, RowsForGalleries + (Posts / 2));
         Assert.Equal(0, await SecretsAsync(server));
 
         // Each names another subject, because one subject brings all rules.
@@ -70,7 +73,7 @@ public abstract class ErasurePassStories(TestServers servers, Engine engine)
         Assert.Equal(8, await SecretsAsync(server));
         var step = await RowsAsync(server, () => FinishAsync(passes, isRegular: true));
         Assert.Equal(0, await SecretsAsync(server));
-        Assert.InRange(step, 1, Posts + (80 * TextErasure.MaxIdsPerStatement));
+        Assert.InRange(step, 1, RowsForGalleries + Posts + (80 * TextErasure.MaxIdsPerStatement));
 
         await WriteAsync(server, $"INSERT INTO post_revision VALUES ({Id(0, 11)}, 2, {copy}, {Author}, 'edit', 'secret', '')");
         await FinishAsync(passes, isRegular: true);
