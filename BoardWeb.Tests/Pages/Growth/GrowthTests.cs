@@ -14,9 +14,12 @@ public sealed partial class GrowthTests
 {
     private const string Manual = "docs/operate/large-boards.md";
 
-    /// <summary>With these numbers, the small board fills a page of held posts and one of reports.</summary>
+    /// <summary>With these numbers, the small board fills a page of held posts and one of reports. Its member also has more followed
+    /// topics and conversations than the bell reads.</summary>
     private const int SmallPosts = 15_000,
-        PostsPerReport = 100;
+        PostsPerReport = 100,
+        TopicsPerFollowed = 4,
+        MemberPercent = 90;
 
     /// <summary>What grows with the board takes four times the rows. Smaller differences come from other posts on a page, and from pages
     /// that only the large board fills.</summary>
@@ -73,7 +76,13 @@ public sealed partial class GrowthTests
     [Fact]
     public void The_manual_lists_only_routes_that_exist() => Assert.Empty(Listed().Except(Routes()));
 
-    private static BoardSize SizeOf(int posts) => BoardSize.Lopsided(posts) with { PostsPerReport = PostsPerReport };
+    private static BoardSize SizeOf(int posts) =>
+        BoardSize.Lopsided(posts) with
+        {
+            PostsPerReport = PostsPerReport,
+            TopicsPerFollowed = TopicsPerFollowed,
+            MemberPercent = MemberPercent,
+        };
 
     private static bool IsRefused(HttpStatusCode status) =>
         status is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;

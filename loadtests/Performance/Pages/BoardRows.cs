@@ -227,7 +227,7 @@ public sealed partial class BoardRows(BoardSize size, DateTimeOffset end)
         [
             .. Insert(Marks, New(), $"{Author}, {Topic}, {Post}", 11),
             .. Insert(Levels, New(), $"{Author}, {Topic}, 'joined'", 23),
-            .. Insert(Levels, New(), $"{Person($"{Member}")}, {Topic}, 'joined'", 20 * size.PostsPerTopic),
+            .. Insert(Levels, New(), $"{Person($"{Member}")}, {Topic}, 'joined'", size.TopicsPerFollowed * size.PostsPerTopic),
             .. Insert(Levels, New(), $"{follower}, {tag}, 'follow'", to: 1),
             .. Insert(Levels, New(), $"{follower}, {Channel("n")}, IF(n = 0, 'follow', 'mute')", to: 2),
             ReadToTheEnd(Member, every: 3),
@@ -279,5 +279,6 @@ public sealed partial class BoardRows(BoardSize size, DateTimeOffset end)
     /// <summary>A few people do most of everything.</summary>
     private string Somebody(int purpose) => Person(Pick(purpose, size.Writers, skew: 3));
 
-    private string OftenMember(int purpose) => $"IF({Chance(purpose + 20)} < 0.1, {Person($"{Member}")}, {Somebody(purpose)})";
+    private string OftenMember(int purpose) =>
+        $"IF({Chance(purpose + 20)} < {size.MemberPercent}e-2, {Person($"{Member}")}, {Somebody(purpose)})";
 }

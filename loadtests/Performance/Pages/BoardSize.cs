@@ -22,6 +22,12 @@ public sealed record BoardSize(int Posts, int PostsPerTopic, double BigShare)
 
     public int PostsPerReport { get; init; } = 500;
 
+    /// <summary><see cref="BoardRows.Member"/> follows about one of so many topics.</summary>
+    public int TopicsPerFollowed { get; init; } = 20;
+
+    /// <summary>The share of <see cref="BoardRows.Member"/> in the conversations and bookmarks.</summary>
+    public int MemberPercent { get; init; } = 10;
+
     public int Years => IsLopsided ? 10 : 3;
 
     public int Channels => IsLopsided ? Math.Max(UsualChannels, Posts / 1000) : UsualChannels;
