@@ -101,6 +101,7 @@ public sealed class LongPostTests(MariaDbStage ring)
     [InlineData(" ```\n```\n…\n```", true)]
     [InlineData("~~~\n```\n~~~\n…\n```", true)]
     [InlineData("```\n ```\n…\n```", true)]
+    [InlineData("$$\n```\n$$\n…\n```", true)]
     [InlineData("```a`\n…\n```", true)]
     public void Many_signs_are_too_many_only_outside_of_fenced_code(string text, bool showsSource)
     {

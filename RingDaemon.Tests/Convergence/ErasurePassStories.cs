@@ -83,7 +83,7 @@ public abstract class ErasurePassStories(TestServers servers, Engine engine)
         await WriteAsync(server, $"INSERT INTO decision VALUES ({Id(0, 12)}, 2, {Id(0, 13)}, 'report', 'closed', {Author}, 'secret')");
         await FinishAsync(passes, isRegular: true);
         Assert.Equal(1, await SecretsAsync(server));
-        await WriteAsync(server, $"INSERT INTO report VALUES ({Id(0, 13)}, 2, {Erased}, {Author}, '')");
+        await WriteAsync(server, $"INSERT INTO report VALUES ({Id(0, 13)}, 2, {copy}, {Author}, '')");
         await FinishAsync(passes, isRegular: true);
         Assert.Equal(0, await SecretsAsync(server));
     }

@@ -37,7 +37,10 @@ public static class LateRows
             return [];
         var named = Named(connection, declared, "x.id IN @ids", new { ids });
         foreach (var column in declared.Columns.Where(c => c.Type == ColumnType.Id).Select(c => c.Name).Append("id"))
-            named.UnionWith(Read(connection, $"SELECT x.{column} FROM `{table}` x FORCE INDEX (PRIMARY) WHERE x.id IN @ids", new { ids }));
+        {
+            var values = Read(connection, $"SELECT x.{column} FROM `{table}` x FORCE INDEX (PRIMARY) WHERE x.id IN @ids", new { ids });
+            named.UnionWith(column == "post_id" ? [.. values, .. PostCopies.Originals(connection, values)] : values);
+        }
         return Erased(connection, named);
     }
 

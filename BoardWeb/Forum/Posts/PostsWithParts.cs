@@ -128,8 +128,15 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
         if (queries.Count == 0)
             return;
         var sql = string.Join(" UNION ALL ", queries);
-        foreach (var (post, part) in await database.ReadAsync(c => c.QueryOnce<(byte[], int)>(sql), cancel))
-            Add(Ids.Of(post), part);
+        try
+        {
+            foreach (var (post, part) in await database.ReadAsync(c => c.QueryOnce<(byte[], int)>(sql), cancel))
+                Add(Ids.Of(post), part);
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            await ResetAsync(cancel); // a topic that is too long for one query must not stop the feed
+        }
     }
 
     private async Task ReadAsync(Table table, int part, CancellationToken cancel)

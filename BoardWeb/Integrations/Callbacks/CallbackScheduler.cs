@@ -22,10 +22,10 @@ public sealed class CallbackScheduler(
     /// <summary>Each turn can hold a connection to the mail server, which limits them for each client.</summary>
     private const int MaxTurns = 8;
 
-    /// <summary>Crowds get only so many of these, so that a personal turn finds a place and one of the three connections free.</summary>
+    /// <summary>Crowds get only so many of these, so that they leave a place and one of the three connections to the others.</summary>
     private const int MaxCrowdTurns = 2;
 
-    /// <summary>Turns for lists have places of their own, so a post for thousands of people delays no notification.</summary>
+    /// <summary>Turns for lists have places of their own, so a notification does not wait for a post to thousands of people.</summary>
     private const int MaxListTurns = 4;
 
     /// <summary>The pause after an error of the database, and after an unexpected one.</summary>
