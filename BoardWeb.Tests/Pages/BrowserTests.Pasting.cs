@@ -77,6 +77,7 @@ public sealed partial class BrowserTests
             ("", "$ rm -f build/*.o dist/*.tmp", "pre code"),
             ("", $"This is all that I get:\n\n{Traceback}\n\nIs it build/*.o or __init__.py again?", "p pre code p"),
             ("", "# Plan\n\nWe **meet** at six.\n\n~~~~~~~~", "p p p"),
+            ("", "  File \"/a/__main__.py\", line 1, in <module>\n    x = foo(1);\n        ~~~", "pre code"),
             ("", Answer, "h4 p strong code.math code.math pre code.math ol li code li pre code.language-python"),
             ("", "**See** [this](https://tea.example/)", "p strong a"),
             ("", "a | b\n--|--\n1 | 2", "table thead tr th th tbody tr td td"),

@@ -20,7 +20,8 @@ import { divide, paragraphBreak } from './source.js';
 const { nodes, marks } = schema;
 
 const markdown = new RegExp([
-  /^ *(?:`{3,}[\w+#.-]*|~~~(?:~*\w+)?|\[\/?spoiler\]|\[\/details\])[ \t]*$/, // a fence, or the tag of a hidden part
+  /^ *(?:`{3,}[\w+#.-]*|\[\/?spoiler\]|\[\/details\])[ \t]*$/, // a fence, or the tag of a hidden part
+  /^~~~(?:~*\w+)?[ \t]*$/, // a fence of tildes; with indented ones, compilers underline code
   /\|.*\n(?! *- )(?=.*\|) *\|? *:?-+:? *(?:\| *:?-+:? *)*(?:\| *)?$/, // the rule below the head of a table, but no item of YAML
   /\[[^[\]\n]+\]\(https?:\/\/[^\s)]+(?: "[^"\n]*")?\)/, // a link
 ].map(pattern => pattern.source).join('|'), 'im');
