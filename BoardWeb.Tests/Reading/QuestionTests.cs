@@ -114,11 +114,11 @@ public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
         Assert.Single((await _mona.Browser.FollowAsync("#search-order a:not([aria-current])")).QuerySelectorAll(".hits li"));
         Assert.Empty(await AskAsync("docker run -detach"));
 
-        // While the exclusion leaves a result, it holds. The page offers the topic that has all words.
+        // The exclusion holds only while it leaves a result with all words.
         await TopicAsync("A morning run", "Five miles");
         await stage.A.IndexAsync();
-        Assert.Equal("A morning run", Assert.Single((await PageAsync("docker run -detach")).QuerySelectorAll(".hits h2")).TextContent);
-        Assert.Equal(2, (await _mona.Browser.FollowAsync("#dashes a")).QuerySelectorAll(".hits li").Length);
+        Assert.Equal("Containers", (await PageAsync("docker run -detach")).QuerySelector(".hits h2")?.TextContent);
+        Assert.Equal("A morning run", Assert.Single((await PageAsync("run -detach")).QuerySelectorAll(".hits h2")).TextContent);
     }
 
     [Theory]

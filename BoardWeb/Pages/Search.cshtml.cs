@@ -71,11 +71,11 @@ public sealed class SearchModel(
     /// <summary>The topics of the results that have an accepted answer.</summary>
     public HashSet<Guid> Solved { get; private set; } = [];
 
-    /// <summary>The words with a dash before them, if a result has all words only without these dashes; otherwise empty.</summary>
+    /// <summary>The words with a dash before them, if the page <see cref="IgnoresDashes"/>; otherwise empty.</summary>
     public string Excluded { get; private set; } = "";
 
-    /// <summary>The dashes have left no result, so the <see cref="Excluded"/> words were searched for, as in a pasted command.</summary>
-    public bool IgnoresDashes { get; private set; }
+    /// <summary>A result has all words only without the dashes, so they are taken for the options of a pasted command.</summary>
+    public bool IgnoresDashes => Excluded.Length > 0;
 
     /// <summary>The form for a new topic with the search as its title; null if the search is no question to the board.</summary>
     public string? NewTopicAddress =>
@@ -200,12 +200,11 @@ public sealed class SearchModel(
         if (mayBeCommand && before is null && after is null && search.Parse(query.TextWithoutDashes, query.Filters).Query is { } literal)
         {
             var other = await FindAsync(literal);
-            var hasAll = other.Hits.Any(hit => hit.Missing == 0);
-            IgnoresDashes = hasAll && Result.Hits.Count == 0;
-            if (hasAll)
-                Excluded = string.Join(", ", Result.Query.Unwanted.Select(term => term.Text));
-            if (IgnoresDashes)
+            if (other.Hits.Any(hit => hit.Missing == 0))
+            {
+                Excluded = string.Join(", ", Result.Query.Unwanted.Select(term => term.Text).Distinct());
                 (Result, query) = (other, literal);
+            }
         }
         List<Guid> found = [.. Result.Hits.Select(hit => hit.Post.Topic).Distinct()];
         Replies = await ranked.RepliesAsync(found, cancel);
