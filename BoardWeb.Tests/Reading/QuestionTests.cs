@@ -113,6 +113,7 @@ public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
         Assert.Equal((1, "detach"), (page.QuerySelectorAll(".hits li").Length, page.QuerySelector("#dashes b")?.TextContent));
         Assert.Single((await _mona.Browser.FollowAsync("#search-order a:not([aria-current])")).QuerySelectorAll(".hits li"));
         Assert.Empty(await AskAsync("docker run -detach"));
+        Assert.Empty((await PageAsync("docker run -\"detach\"")).QuerySelectorAll(".hits li, #dashes"));
 
         // The exclusion holds only while it leaves a result with all words.
         await TopicAsync("A morning run", "Five miles");

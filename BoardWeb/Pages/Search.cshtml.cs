@@ -110,7 +110,7 @@ public sealed class SearchModel(
     {
         var parameters = new Dictionary<string, string?>
         {
-            ["q"] = IgnoresDashes ? Query!.TextWithoutDashes : Q,
+            ["q"] = Q,
             ["topic"] = Topic?.Id.ToString(),
             ["channel"] = Channel,
             ["author"] = Author,
@@ -122,7 +122,12 @@ public sealed class SearchModel(
             ["typos"] = Typos == false ? "false" : null,
         };
         foreach (var (name, value) in changed)
+        {
             parameters[name] = value?.ToString();
+            // These continue the results. Another order or filter is a new search, in which the exclusion may hold.
+            if (IgnoresDashes && name is ("before" or "after" or "topic") && value is not null)
+                parameters["q"] = Query!.TextWithoutDashes;
+        }
         return QueryHelpers.AddQueryString("/search", parameters);
     }
 
@@ -195,12 +200,18 @@ public sealed class SearchModel(
         CancellationToken cancel
     )
     {
-        Result = await FindAsync(query);
-        var mayBeCommand = Result is { Fault: null, Query.Unwanted.Count: > 0 } && Result.Hits.All(hit => hit.Missing != 0);
+        // The link to further posts of a topic lists those that its result has counted.
+        var matchesSome = IsRanked || (Topic is not null && Order == RankedSearch.Best);
+        Result = await FindAsync(query, matchesSome);
+        var mayBeCommand =
+            Result is { Fault: null, Query.Unwanted: { Count: > 0 } unwanted }
+            && !unwanted.Any(term => term.IsExact)
+            && Result.Hits.All(hit => hit.Missing != 0);
         if (mayBeCommand && before is null && after is null && search.Parse(query.TextWithoutDashes, query.Filters).Query is { } literal)
         {
-            var other = await FindAsync(literal);
-            if (other.Hits.Any(hit => hit.Missing == 0))
+            var other = await FindAsync(literal, matchesSome);
+            // A result with all words can rank below the first page.
+            if (other.Hits.Any(hit => hit.Missing == 0) && (await FindAsync(query, some: false)).Hits.Count == 0)
             {
                 Excluded = string.Join(", ", Result.Query.Unwanted.Select(term => term.Text).Distinct());
                 (Result, query) = (other, literal);
@@ -211,11 +222,9 @@ public sealed class SearchModel(
         Solved = [.. (await ranked.AnswersAsync(found, cancel)).Keys];
         return query;
 
-        Task<SearchResult> FindAsync(SearchQuery typed)
+        Task<SearchResult> FindAsync(SearchQuery typed, bool some)
         {
-            // The link to further posts of a topic lists those that its result has counted.
-            var matchesSome = IsRanked || (Topic is not null && Order == RankedSearch.Best);
-            var question = Question.Of(typed, matchesSome, Typos != false);
+            var question = Question.Of(typed, some, Typos != false);
             return IsRanked
                 ? ranked.FindAsync(question, scope, after, BoardSearch.PageSize, User, cancel)
                 : search.FindAsync(question, scope, before, BoardSearch.PageSize, User, cancel);
