@@ -211,7 +211,7 @@ public sealed class SearchModel(
         {
             var other = await FindAsync(literal, matchesSome);
             // A result with all words can rank below the first page.
-            if (other.Hits.Any(hit => hit.Missing == 0) && (await FindAsync(query, some: false)).Hits.Count == 0)
+            if (other.Hits.Any(hit => hit.Missing == 0) && await FindAsync(query, some: false) is { Fault: null, Hits.Count: 0 })
             {
                 Excluded = string.Join(", ", Result.Query.Unwanted.Select(term => term.Text).Distinct());
                 (Result, query) = (other, literal);
