@@ -58,6 +58,11 @@ public sealed class AnswerReader(BoardDatabase database, ChangeFeed feed, TopicD
     public Task<List<Guid>> BetweenAsync(DateTimeOffset first, DateTimeOffset last, CancellationToken cancel) =>
         database.ReadAsync(c => AnswerTable.TopicsBetween(c, Uuid7.LowestAt(first), Uuid7.LowestAt(last)), cancel);
 
+    public async Task<Dictionary<Guid, Guid>> AcceptingRowsAsync(IEnumerable<Guid> topics, CancellationToken cancel) =>
+        (await OfAsync(topics.Where(_marked.ContainsKey), cancel))
+            .Where(answer => answer.Value.Shown is not null)
+            .ToDictionary(answer => answer.Key, answer => answer.Value.Latest);
+
     /// <summary>The question shows the answer, and an earlier answer loses its mark.</summary>
     async ValueTask<IEnumerable<Guid>> IDependentPosts.OfAsync(PostView changed, CancellationToken cancel) =>
         _marked.GetValueOrDefault(changed.Topic, []).Contains(changed.Id)

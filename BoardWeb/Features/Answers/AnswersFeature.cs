@@ -19,6 +19,7 @@ internal sealed class AnswersFeature : Feature
         services.AddSingleton<IAnsweredTopics>(p => p.GetRequiredService<AnswerReader>());
         services.AddSingleton<AnswerWriter>().AddSingleton(AnswerWriter.Notice).AddSingleton<IPostPart, AnswerMarks>();
         services.AddSingleton<IContributionPart, AcceptedAnswers>().AddSingleton<ISearchFilter, SolvedFilter>();
+        services.AddSingleton<ISearchFilter, UnansweredFilter>();
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Answers/_Accept.cshtml"));
         AddTopicDetail(services, "answer", details => details.OfType<Answered>().FirstOrDefault()?.Post);
     }

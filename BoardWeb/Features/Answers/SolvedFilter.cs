@@ -9,10 +9,12 @@ internal sealed class SolvedFilter(AnswerReader answers) : ISearchFilter
 {
     public string Name => SearchFilters.Solved.Name;
 
+    public string Value => SearchFilters.Solved.Value;
+
     public string Hint => T["Answers.SearchHint"];
 
     public async Task<IEnumerable<Guid>> TopicsAsync(string value, ClaimsPrincipal user, CancellationToken cancel) =>
-        SearchFilters.IsSolved(value) ? await answers.MarkedAsync(cancel) : [];
+        await answers.MarkedAsync(cancel);
 
     public async Task<IEnumerable<Guid>> UnconfirmedAsync(IReadOnlyList<Guid> topics, CancellationToken cancel) =>
         topics.Except((await ((ITopicPart)answers).ReadAsync(topics, cancel)).Select(answer => answer.Topic));

@@ -11,11 +11,11 @@ public sealed class AssignedModel(IdeaLists lists, BoardOverviewReader overview)
 {
     public const string Address = "/assigned";
 
-    public IdeaPage Ideas { get; private set; } = null!;
-
-    public async Task OnGetAsync(Guid? after, CancellationToken cancel)
+    public async Task OnGetAsync(Guid? before, CancellationToken cancel)
     {
         Overview = await overview.ReadAsync(User, cancel);
-        Ideas = await lists.AssignedAsync(User, after, TopicReader.PageSize, cancel);
+        var page = await lists.AssignedAsync(User, before, TopicReader.PageSize, cancel);
+        Topics = [.. page.Items.Select(item => item.RowWithWork(showsWait: false))];
+        (Next, IsLaterPage) = (page.Next, before is not null);
     }
 }

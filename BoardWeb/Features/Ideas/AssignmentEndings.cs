@@ -56,7 +56,9 @@ internal sealed class AssignmentEndings(
 
     private async Task<CommitmentEnd?> OfTopicAsync(TopicView topic, CancellationToken cancel)
     {
-        var finished = Idea.IsFinished(ideas.StatusOf(topic.Id)) ? topic.State[IdeaKinds.Status] : null;
+        // An accepted answer is the expected end of the work, and no news.
+        var isSetToFinished = Idea.IsFinished(ideas.StatusOf(topic.Id)) && Idea.IsFinished(topic.State.Text(IdeaKinds.Status) ?? "");
+        var finished = isSetToFinished ? topic.State[IdeaKinds.Status] : null;
         var left = ideas.KindOf(topic.Channel) is null ? await LeftAsync(topic, cancel) : null;
         var deleted =
             topic.IsEmpty && !topic.IsHidden ? await posts.AfterAsync(topic.Id, null, PostReader.PageSize, Viewer.Staff, cancel) : [];

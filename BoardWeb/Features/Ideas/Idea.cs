@@ -12,6 +12,9 @@ public sealed record Assignee(Guid Id, string Name);
 /// <param name="Status">One of <see cref="IdeaKinds.Statuses"/>.</param>
 public sealed record Idea(int? Votes, string Status, Assignee? Assignee) : TopicDetail
 {
+    /// <inheritdoc cref="SupportRequest.IsSolved"/>
+    public bool IsSolved { get; init; }
+
     /// <param name="topic">With its details.</param>
     public static Idea? Of(TopicView topic) => Array.Find(topic.Details.Items, detail => detail is Idea) as Idea;
 
@@ -23,7 +26,8 @@ public sealed record Idea(int? Votes, string Status, Assignee? Assignee) : Topic
     {
         if (Votes is > 0 and var votes)
             html.Add($"<span class=\"badge\">{T.Count("Ideas.Votes", votes)}</span>");
-        if (Status != IdeaKinds.Open)
+        // The answer has a badge of its own.
+        if (Status != IdeaKinds.Open && !IsSolved)
             html.Add($"<span class=\"badge\">{NameOf(Status)}</span>");
     }
 }

@@ -10,17 +10,22 @@ namespace Connect.BoardWeb.Features.Ideas;
 /// <summary>The two kinds of channels. Both have only topics, so an ordinary channel can become one, and change back.</summary>
 public sealed class IdeaChannels(DecisionWriter decisions, WriteBatcher writes)
 {
-    /// <summary>The view with the reader's own assignments. All others are statuses.</summary>
-    public const string Mine = "mine";
+    /// <summary>The views with the reader's own assignments, and with the queue of requests. All others are statuses.</summary>
+    public const string Mine = "mine",
+        NeedsReply = "needs-reply";
 
     public static readonly ChannelKind Ideas = new("ideas", "list")
     {
-        Views = isSignedIn => ViewsOf(T["Ideas.MostVotes"], [IdeaKinds.Planned, IdeaKinds.InProgress], isSignedIn),
+        Views = _ => [(null, T["Ideas.MostVotes"]), (ChannelKind.Latest, T["Latest"])],
+        MoreViews = isSignedIn => [.. ViewsOf(IdeaKinds.Planned, IdeaKinds.InProgress, IdeaKinds.Done), .. OwnView(isSignedIn)],
     };
 
     public static readonly ChannelKind Support = new("support", "list")
     {
-        Views = isSignedIn => ViewsOf(Idea.NameOf(IdeaKinds.Open), [IdeaKinds.InProgress, IdeaKinds.Waiting], isSignedIn),
+        Views = isSignedIn =>
+            [(null, T["Ideas.NeedsReply"]), .. OwnView(isSignedIn), (ChannelKind.Latest, T["Latest"]), (IdeaKinds.Done, T["SearchSolved"])],
+        MoreViews = _ => ViewsOf(IdeaKinds.Open, IdeaKinds.InProgress, IdeaKinds.Waiting),
+        Count = (services, channel, viewer) => services.GetRequiredService<IdeaLists>().CountWaiting(channel, viewer),
         IsForQuestions = true,
     };
 
@@ -44,13 +49,8 @@ public sealed class IdeaChannels(DecisionWriter decisions, WriteBatcher writes)
         return await decisions.SaveAsync(user, null, DecisionWriter.Text(channel.Id, ChannelKinds.Kind, current, kind));
     }
 
-    private static IEnumerable<(string? Name, string Title)> ViewsOf(string first, string[] statuses, bool isSignedIn)
-    {
-        yield return (null, first);
-        yield return (ChannelKind.Latest, T["Latest"]);
-        foreach (var status in statuses.Append(IdeaKinds.Done))
-            yield return (status, Idea.NameOf(status));
-        if (isSignedIn)
-            yield return (Mine, T["Ideas.Mine"]);
-    }
+    private static IEnumerable<(string? Name, string Title)> ViewsOf(params string[] statuses) =>
+        statuses.Select(status => ((string?)status, Idea.NameOf(status)));
+
+    private static IEnumerable<(string? Name, string Title)> OwnView(bool isSignedIn) => isSignedIn ? [(Mine, T["Ideas.Mine"])] : [];
 }

@@ -46,7 +46,8 @@ internal sealed class IdeaDetails(
         var people = await _people.GetAllAsync(found.Select(each => each.Person).Except([Guid.Empty]), NamesAsync, cancel);
         return from each in found
             let count = each.HasVotes ? votes.CountOf(each.Topic) : (int?)null
-            select (each.Topic, (TopicDetail)new Idea(count, ideas.StatusOf(each.Topic), people.GetValueOrDefault(each.Person)));
+            let idea = new Idea(count, ideas.StatusOf(each.Topic), people.GetValueOrDefault(each.Person))
+            select (each.Topic, (TopicDetail)(idea with { IsSolved = ideas.RequestOf(each.Topic) is { IsSolved: true } }));
     }
 
     public OwnDetail? OwnOf(TopicView topic, ChannelView? channel, ClaimsPrincipal reader)

@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Rows;
-using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
@@ -12,18 +10,18 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.Ideas;
 
 /// <summary>The decisions about ideas in memory, so that a list can filter and sort all topics of a channel without a query.</summary>
-public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisions, ChangeFeed feed, TopicDirectory directory) : IProjection
+public sealed class IdeaDirectory(
+    BoardDatabase database,
+    DecisionReader decisions,
+    ChangeFeed feed,
+    TopicDirectory directory,
+    SupportRequests requests
+) : IProjection
 {
-    /// <summary>The number of topics in one query.</summary>
-    private const int AtOnce = 200;
-
     private static readonly string[] OfTopics = [IdeaKinds.Status, IdeaKinds.Assignee, TopicKinds.MergedInto];
 
     private volatile Dictionary<Guid, string> _kinds = [];
     private volatile State _state = State.Empty;
-
-    /// <summary>Who has written in a topic since it was finished.</summary>
-    private volatile HashSet<(Guid Topic, Guid Author)> _lateWriters = [];
 
     /// <summary>False if the board has no channel for ideas or support. Then no changes are followed.</summary>
     public bool IsUsed => _kinds.Count > 0;
@@ -31,9 +29,13 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     /// <summary>Null unless the channel is for ideas or support.</summary>
     public string? KindOf(Guid channel) => _kinds.GetValueOrDefault(channel);
 
-    /// <summary>A finished request is open again if it has a later post of its author.</summary>
+    /// <summary>Null unless the topic is in a channel for support.</summary>
+    public SupportRequest? RequestOf(Guid topic) =>
+        requests.Of(topic) is { } request && IsSupport(directory.Known.ChannelOf(topic)) ? request : null;
+
+    /// <summary>That of a request can differ from the one that was set last.</summary>
     public string StatusOf(Guid topic) =>
-        DecidedStatusOf(topic) is var status && Idea.IsFinished(status) && IsAskedAgain(topic) ? IdeaKinds.Open : status;
+        RequestOf(topic)?.Status ?? IdeaKinds.StatusIn(_state.Latest.GetValueOrDefault((topic, IdeaKinds.Status)).Value);
 
     public bool NeedsWork(TopicEntry? topic) => topic is not null && !Idea.IsFinished(StatusOf(topic.Id));
 
@@ -83,13 +85,12 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
             feed.Versions.AddAll();
         }
         if (IsUsed)
-            await ReadLateWritersAsync(directory.LastRead.Select(post => post.Topic), cancel);
+            await requests.ApplyAsync(changes, IsSupport, cancel);
         if (!IsUsed || OfTopics.SelectMany(property => decided[property]).Union(imported).ToList() is not [_, ..] topics)
             return;
 
         var (before, states) = (_state, await database.ReadAsync(c => decisions.Of(c, topics), cancel));
         _state = before.With(states.Values.SelectMany(state => state.All).Where(d => OfTopics.Contains(d.Property)));
-        await ReadLateWritersAsync(topics, cancel);
         foreach (var topic in topics)
         {
             Announce(topic, before); // an undone merge takes votes away
@@ -103,7 +104,7 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
         foreach (var property in kinds.Count > 0 || !state.Latest.IsEmpty ? OfTopics.Except([IdeaKinds.Assignee]) : [])
             state = state.With(await LatestAsync(property, cancel));
         _state = state;
-        await ReadLateWritersAsync(state.Latest.Keys.Select(key => key.Topic), cancel);
+        await requests.ResetAsync([.. kinds.Keys.Where(channel => kinds[channel] == IdeaChannels.Support.Name)], cancel);
         _kinds = kinds;
     }
 
@@ -121,39 +122,12 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     private static List<Guid> Targets(Guid topic, State state) =>
         Reachable(topic, from => state.IdIn(from, TopicKinds.MergedInto) is { } into ? [into] : []);
 
-    private string DecidedStatusOf(Guid topic) => IdeaKinds.StatusIn(_state.Latest.GetValueOrDefault((topic, IdeaKinds.Status)).Value);
-
-    private bool IsAskedAgain(Guid id) =>
-        directory.Known.ListedEntryOf(id) is { } topic
-        && KindOf(topic.Channel) == IdeaChannels.Support.Name
-        && _lateWriters.Contains((id, topic.Author));
+    private bool IsSupport(Guid channel) => KindOf(channel) == IdeaChannels.Support.Name;
 
     private void Announce(Guid topic, State state)
     {
         foreach (var each in Targets(topic, state))
             feed.Versions.Add(CoreTables.Post, each);
-    }
-
-    private async Task ReadLateWritersAsync(IEnumerable<Guid> topics, CancellationToken cancel)
-    {
-        var (finished, live) = (topics.Where(topic => Idea.IsFinished(DecidedStatusOf(topic))).ToHashSet(), PostSql.Public);
-        if (finished.Count == 0)
-            return;
-        var writers = _lateWriters.Where(each => !finished.Contains(each.Topic)).ToHashSet();
-        foreach (var some in finished.Select(IsLateIn).Chunk(AtOnce))
-        {
-            var sql = $"SELECT DISTINCT p.topic_id, p.author_id FROM {live.From} WHERE ({string.Join(" OR ", some)}) AND {live.Condition}";
-            var rows = await database.ReadAsync(c => c.QueryOnce<(byte[] Topic, byte[] Author)>(sql), cancel);
-            writers.UnionWith(rows.Select(row => (Ids.Of(row.Topic), Ids.Of(row.Author))));
-        }
-        var before = _lateWriters;
-        _lateWriters = writers;
-        // Pages can have been made since the posts arrived.
-        foreach (var (topic, _) in writers.Except(before).Concat(before.Except(writers)))
-            Announce(topic);
-
-        string IsLateIn(Guid topic) =>
-            $"p.topic_id = 0x{topic:N} AND " + RowOrder.IsAfter("p.id", $"0x{_state.Latest[(topic, IdeaKinds.Status)].Id:N}");
     }
 
     private async Task<Dictionary<Guid, string>> KindsAsync(CancellationToken cancel) =>

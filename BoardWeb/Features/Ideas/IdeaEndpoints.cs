@@ -10,6 +10,7 @@ namespace Connect.BoardWeb.Features.Ideas;
 /// <param name="Id">The id of the topic.</param>
 /// <param name="Votes">Null in a channel for support.</param>
 /// <param name="Voted">The caller is one of the voters.</param>
+/// <param name="WaitingSince">Since when its author has waited for a reply; null unless it is a request that needs one.</param>
 public sealed record IdeaItem(
     Guid Id,
     string Title,
@@ -19,7 +20,8 @@ public sealed record IdeaItem(
     int? Votes,
     bool Voted,
     string Status,
-    Assignee? Assignee
+    Assignee? Assignee,
+    DateTimeOffset? WaitingSince
 )
 {
     public static IdeaItem Of(ListedIdea listed)
@@ -35,7 +37,8 @@ public sealed record IdeaItem(
             idea.Votes,
             voted,
             idea.Status,
-            idea.Assignee
+            idea.Assignee,
+            listed.WaitingSince
         );
     }
 }
@@ -58,7 +61,7 @@ internal static class IdeaEndpoints
     {
         api.MapGet("/channels/{slug}/ideas", ListAsync)
             .Returns<Listing<IdeaItem>>(404, 409, 422)
-            .WithSummary("List unfinished ideas by votes, or requests by activity; view is a status, or mine");
+            .WithSummary("List unfinished ideas by votes, or requests by activity; view is a status, mine, or needs-reply");
         api.MapGet("/assigned", ListAssignedAsync)
             .Returns<Listing<IdeaItem>>(422)
             .WithSummary("List the unfinished topics that are assigned to you");

@@ -4,21 +4,37 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Lists;
+using Connect.Node.Database;
 using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Ideas;
 
 /// <summary>An idea or a request, as one reader sees it in a list.</summary>
-public sealed record ListedIdea(TopicRow Row, Idea Idea, Ballot Ballot);
+/// <param name="Wait">Null unless it is a request that needs a reply.</param>
+public sealed record ListedIdea(TopicRow Row, Idea Idea, Ballot Ballot, RequestWait? Wait)
+{
+    public DateTimeOffset? WaitingSince => Wait is null ? null : Uuid7.TimeOf(Wait.Since);
+
+    /// <summary>Its row with the assignee.</summary>
+    public TopicRow RowWithWork(bool showsWait)
+    {
+        var assignee = Idea.Assignee is { } person ? new RecentAuthor(person.Id, person.Name) : null;
+        if (!showsWait || Wait is null)
+            return Row with { Work = new(assignee, null) };
+        var text = Wait.IsAgain ? T["Ideas.WroteAgain", Row.Topic.Author] : T["Ideas.Asked", Row.Topic.Author];
+        return Row with { Work = new(assignee, (text, Uuid7.TimeOf(Wait.Since))) };
+    }
+}
 
 /// <param name="Count">The number of topics on all pages.</param>
-/// <param name="Next">The last topic of this page, if another page follows.</param>
+/// <param name="Next">The cursor, if another page follows.</param>
 public sealed record IdeaPage(IReadOnlyList<ListedIdea> Items, int Count, Guid? Next);
 
 /// <summary>Lists ideas and requests. It begins with the topics that the reader can see, so no other one changes a count or a
 /// page.</summary>
 public sealed class IdeaLists(
     IdeaDirectory ideas,
+    SupportRequests requests,
     IdeaVotes votes,
     TopicDirectory directory,
     TopicReader topics,
@@ -26,16 +42,20 @@ public sealed class IdeaLists(
     MergedAccounts merged
 )
 {
+    private static readonly string[] Views = [.. IdeaKinds.Statuses, IdeaChannels.Mine, IdeaChannels.NeedsReply];
+
     /// <summary>The error in the name of a view, or null. Without a view, a list has all that is not finished.</summary>
     public static string? FaultOf(string? view) =>
-        view is null or IdeaChannels.Mine || IdeaKinds.Statuses.Contains(view)
-            ? null
-            : T["Ideas.ChooseOneOf", string.Join(", ", IdeaKinds.Statuses.Append(IdeaChannels.Mine))];
+        view is null || Views.Contains(view) ? null : T["Ideas.ChooseOneOf", string.Join(", ", Views)];
 
     /// <summary>As of the feed's last step.</summary>
     public bool HasAssigned(ClaimsPrincipal user) => ideas.IsUsed && AssignedTo(user).Any();
 
-    /// <summary>Pinned topics come first. Ideas follow by their votes, and requests by their latest post.</summary>
+    /// <summary>The length of a channel's queue, as of the feed's last step.</summary>
+    public int CountWaiting(ChannelView channel, Viewer viewer) => WaitingIn(channel, viewer).Count();
+
+    /// <summary>The queue begins with the longest wait. In other views, pinned topics come first. Ideas follow by their votes, and requests
+    /// by their latest post.</summary>
     public async Task<IdeaPage> OfAsync(
         ChannelView channel,
         string? view,
@@ -46,7 +66,9 @@ public sealed class IdeaLists(
     )
     {
         var table = await directory.CurrentAsync(cancel);
-        var places = channel.SubchannelsOf(user).Where(each => each.Kind == channel.Kind).Select(each => each.Id).Append(channel.Id);
+        if (view == IdeaChannels.NeedsReply)
+            return await QueueAsync(channel, user, after, limit, cancel);
+        var places = WithSubchannels(channel, user).Select(each => each.Id);
         var found =
             view == IdeaChannels.Mine
                 ? AssignedTo(user).Where(topic => places.Contains(table.ChannelOf(topic)))
@@ -73,8 +95,40 @@ public sealed class IdeaLists(
             .. from row in await rows.OfAsync(found, user, cancel)
             let idea = Idea.Of(row.Topic)
             where idea is not null
-            select new ListedIdea(row, idea, IdeaDetails.BallotOf(votes, row.Topic, row.Channel, user)),
+            let wait = IsQueued(directory.Known.ListedEntryOf(row.Topic.Id)) ? ideas.RequestOf(row.Topic.Id)?.Wait : null
+            select new ListedIdea(row, idea, IdeaDetails.BallotOf(votes, row.Topic, row.Channel, user), wait),
         ];
+    }
+
+    private static IEnumerable<ChannelView> WithSubchannels(ChannelView channel, Viewer viewer) =>
+        channel.SubchannelsOf(viewer).Where(each => each.Kind == channel.Kind).Append(channel);
+
+    /// <summary>A pinned topic is a notice, and nobody can answer one that is not published.</summary>
+    private static bool IsQueued(TopicEntry? topic) => topic is { Pinned: false, Hidden: false, HeldFor: null, Readers: not null };
+
+    private IEnumerable<(Guid Since, Guid Topic)> WaitingIn(ChannelView channel, Viewer viewer)
+    {
+        var places = WithSubchannels(channel, viewer)
+            .Where(each => each is { IsArchived: false, IsDeleted: false } && each.Extra == IdeaChannels.Support)
+            .Select(each => each.Id)
+            .ToList();
+        return requests.Waiting.Where(each =>
+            directory.Known.ShownEntryOf(viewer, each.Topic) is { } entry && places.Contains(entry.Channel) && IsQueued(entry)
+        );
+    }
+
+    /// <param name="after">The beginning of a wait. It stays valid when that topic gets its reply.</param>
+    private async Task<IdeaPage> QueueAsync(ChannelView channel, ClaimsPrincipal user, Guid? after, int limit, CancellationToken cancel)
+    {
+        var (count, page) = (0, new List<(Guid Since, Guid Topic)>());
+        foreach (var waiting in WaitingIn(channel, user))
+        {
+            count++;
+            if (page.Count <= limit && waiting.Since > after.GetValueOrDefault())
+                page.Add(waiting);
+        }
+        var views = await topics.FindAsync([.. page.Take(limit).Select(each => each.Topic)], user, cancel);
+        return new(await DescribeAsync(views, user, cancel), count, page.Count > limit ? page[limit - 1].Since : null);
     }
 
     private IEnumerable<Guid> AssignedTo(Viewer viewer) =>

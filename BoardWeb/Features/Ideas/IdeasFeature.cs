@@ -7,6 +7,7 @@ using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Reading.Search;
 using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
@@ -21,6 +22,7 @@ internal sealed class IdeasFeature : Feature
         services.AddSingleton(IdeaChannels.Ideas).AddSingleton(IdeaChannels.Support);
         services.AddSingleton<IdeaChannels>().AddSingleton<IUndoRule, KindUndoing>();
         services.AddProjection<IdeaDirectory>().AddProjection<IdeaVotes>().AddSingleton<ICommitments, IdeaCommitments>();
+        services.AddSingleton<SupportRequests>().AddSingleton<ISearchFilter, UnsolvedFilter>();
         services.AddSingleton<ITopicPart, IdeaDetails>().AddSingleton<IdeaLists>().AddSingleton<IdeaWriter>();
         services.AddJobs<AssignmentNotices>().AddSingleton<AssignmentEndings>().AddSingleton<INoticeDetails, AssignmentTitles>();
         services.AddSingleton(AssignmentNotices.Ended).AddSingleton(AssignmentNotices.Resumed);

@@ -1,3 +1,5 @@
+using Connect.BoardWeb.Forum.Access;
+
 namespace Connect.BoardWeb.Forum.Channels;
 
 /// <summary>What a channel can have besides its topics. A feature registers it as a service.</summary>
@@ -11,12 +13,18 @@ public sealed record ChannelKind(string Name, string Page)
     /// <summary>It shows local times, so the forms of a channel ask for its time zone.</summary>
     public bool UsesTimeZone { get; init; }
 
-    /// <summary>Its topics ask for an answer.</summary>
+    /// <summary>Its topics ask for an answer. It opens with its page only for its moderators.</summary>
     public bool IsForQuestions { get; init; }
 
     /// <summary>The tabs of the channel, by whether the reader is signed in. Its page gets their names as <c>view</c>.</summary>
     public Func<bool, IEnumerable<(string? Name, string Title)>> Views { get; init; } =
         _ => [(null, T["ChannelTab." + Name]), (Latest, T["ChannelTopics"])];
+
+    /// <summary>Further <see cref="Views"/>, in a menu.</summary>
+    public Func<bool, IEnumerable<(string? Name, string Title)>> MoreViews { get; init; } = _ => [];
+
+    /// <summary>The number on the tab of its page, from memory. Pages pass it to the channel's head as <c>ViewData["Count"]</c>.</summary>
+    public Func<IServiceProvider, ChannelView, Viewer, int>? Count { get; init; }
 
     public string AddressOf(string slug, string? view) =>
         view switch

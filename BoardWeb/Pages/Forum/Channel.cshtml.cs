@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
@@ -27,6 +26,9 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
     /// <summary>The newest topic comes first, not the one with the latest activity.</summary>
     public bool IsByCreation { get; private set; }
 
+    /// <summary>As <see cref="ChannelKind.Count"/>.</summary>
+    public int Count { get; private set; }
+
     /// <summary>The latest post of the list, if the reader can mark its posts as read; else null.</summary>
     public Guid? ReadUpTo =>
         Topics.Any(t => t.Unread is not null) && User.WhyBarred(Right.MarkRead) is null ? Topics.Max(t => t.Topic.LastPost) : null;
@@ -38,7 +40,9 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
             return NotFound();
         if (channel.Slug != slug)
             return RedirectPermanent($"/c/{channel.Slug}{Request.QueryString}");
-        if (channel.KindAddress is { } address && sort is null && before is null)
+        // Those who come to ask or to read need the latest topics, and not the list of work.
+        var opensWithKind = channel.Extra is not { IsForQuestions: true } || Viewer.Of(User).Moderates(channel.Id);
+        if (channel.KindAddress is { } address && opensWithKind && sort is null && before is null)
             return LocalRedirect(address);
         Channel = channel;
         Overview = await overview.ReadAsync(User, cancel);
@@ -51,6 +55,7 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
         if (found.Count > TopicReader.PageSize)
             Next = IsByCreation ? found[TopicReader.PageSize - 1].Id : found[TopicReader.PageSize - 1].LastPost;
         Topics = await rows.OfAsync([.. pinned, .. found.Take(TopicReader.PageSize)], User, cancel);
+        Count = channel.Extra?.Count?.Invoke(HttpContext.RequestServices, channel, User) ?? 0;
         OfferToKeep();
         return Page();
     }
@@ -64,17 +69,7 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
 
     async ValueTask<PageShape?> IShapedPage.ShapeAsync()
     {
-        var viewer = Viewer.Of(User);
-        var levels = await HttpContext.RequestServices.GetRequiredService<ChannelLevels>().OfAsync(Me, HttpContext.RequestAborted);
-        var key = (
-            Channel,
-            new SequenceKey<ChannelView>([.. Channel.SubchannelsOf(viewer)]),
-            Channel.Openers.Includes(viewer),
-            Closed,
-            IsByCreation,
-            Me is not null && User.WhyBarred(Right.Follow) is null ? levels.LevelOf(Channel.Id) : null,
-            ReadUpTo is null
-        );
+        var key = (await ChannelHead.KeyAsync(this, Channel), Count, IsByCreation, ReadUpTo is null);
         return await ListParts.ShapeAsync(this, key, ReadUpTo is { } upTo ? $"name=\"UpTo\" value=\"{upTo}\">" : "");
     }
 

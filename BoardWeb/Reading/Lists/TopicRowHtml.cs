@@ -18,7 +18,7 @@ public sealed class TopicRowHtml(Avatars avatars, TimeProvider time)
     /// <summary>The approximate size of a row's topic and activity.</summary>
     private const int EntryBytes = 3000;
 
-    private readonly Cache<(Guid Topic, UnreadPosts? Unread, Guid? Next, string Language), Rendered> _known = new(MaxBytes)
+    private readonly Cache<(Guid Topic, UnreadPosts? Unread, Guid? Next, RowWork? Work, string Language), Rendered> _known = new(MaxBytes)
     {
         SizeOf = row => EntryBytes + row.Fragment.Bytes,
     };
@@ -34,7 +34,7 @@ public sealed class TopicRowHtml(Avatars avatars, TimeProvider time)
         for (var i = 0; i < fragments.Length; i++)
         {
             var row = rows[i];
-            var (key, age) = ((row.Topic.Id, row.Unread, row.Next, language), Times.ShownAge(row.Topic.LastActivity, now));
+            var (key, age) = ((row.Topic.Id, row.Unread, row.Next, row.Work, language), Times.ShownAge(row.Time, now));
             if (!_known.TryGet(key, out var known) || known.Age != age || known.Row != row || !AreCurrent(known.Avatars))
             {
                 var pictures = PicturesOf(row);
@@ -48,7 +48,7 @@ public sealed class TopicRowHtml(Avatars avatars, TimeProvider time)
     }
 
     private (Guid Person, string? Address)[] PicturesOf(TopicRow row) =>
-        [.. row.Activity.Participants.Select(p => p.Id).Append(row.Topic.AuthorId).Select(id => (id, avatars.AddressOf(id)))];
+        [.. row.Faces.Select(p => p.Id).Append(row.Topic.AuthorId).Select(id => (id, avatars.AddressOf(id)))];
 
     private bool AreCurrent((Guid Person, string? Address)[] pictures)
     {

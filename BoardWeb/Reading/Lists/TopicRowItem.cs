@@ -10,6 +10,9 @@ namespace Connect.BoardWeb.Reading.Lists;
 /// <summary>A topic as lists show it.</summary>
 internal static class TopicRowItem
 {
+    /// <summary>A wait of this length is highlighted. A weekend is shorter.</summary>
+    private static readonly TimeSpan LongWait = TimeSpan.FromDays(3);
+
     public static HtmlBuilder AddRow(this HtmlBuilder html, TopicRow row, Avatars avatars, DateTimeOffset now)
     {
         var (topic, address) = (row.Topic, row.Topic.Address);
@@ -18,15 +21,21 @@ internal static class TopicRowItem
         html.AddAttribute("data-pinned", topic.IsPinned ? "yes" : null).Add($">");
         html.AddAvatar(topic.AuthorId, topic.Author, avatars.AddressOf(topic.AuthorId), topic.Author);
         AddAbout(html, row, row.Unread is { First: var first } ? $"{address}?at={first}#p-{first}" : address);
-        html.Add($"\n<span class=\"faces\" aria-hidden=\"true\">");
-        foreach (var person in row.Activity.Participants)
+        if (row.Work?.Assignee is { } assignee)
+            html.Add($"\n<span class=\"faces\" role=\"img\" aria-label=\"{T["RowAssignee", assignee.Name]}\">");
+        else
+            html.Add($"\n<span class=\"faces\" aria-hidden=\"true\">");
+        foreach (var person in row.Faces)
             html.AddAvatar(person.Id, person.Name, avatars.AddressOf(person.Id), person.Name);
         html.Add($"</span>\n<span class=\"replies\">{T.CountMarkup("Replies", row.Activity.Replies, row.Activity.RepliesText)}</span>\n");
-        html.Add($"<a class=\"when\" rel=\"nofollow\" href=\"{address}?end=1#p-{topic.LastPostId}\">");
-        html.Add($"<time class=\"ago\" datetime=\"{Times.Iso(topic.LastActivity)}\"");
-        html.AddAttribute("data-format", Times.AgoFormat(topic.LastActivity, now));
-        return html.Add($">{Times.Ago(topic.LastActivity, now)}</time></a></li>");
+        var look = row.Work?.Wait is null ? "when" : WaitClassOf(now - row.Time);
+        html.Add($"<a class=\"{look}\" rel=\"nofollow\" href=\"{address}?end=1#p-{topic.LastPostId}\">");
+        html.Add($"<time class=\"ago\" datetime=\"{Times.Iso(row.Time)}\"");
+        html.AddAttribute("data-format", Times.AgoFormat(row.Time, now));
+        return html.Add($">{Times.Ago(row.Time, now)}</time></a></li>");
     }
+
+    private static string WaitClassOf(TimeSpan wait) => wait < LongWait ? "when wait" : "when wait long";
 
     /// <param name="address">Leads to the first unread post, if there is one.</param>
     private static void AddAbout(HtmlBuilder html, TopicRow row, string address)
@@ -40,7 +49,10 @@ internal static class TopicRowItem
         html.Add($"<div class=\"sub\">");
         if (row.Channel is { } channel)
             html.Add($"<a class=\"channel\" data-hue=\"{channel.Hue}\" href=\"/c/{channel.Slug}\">{channel.Title}</a>");
-        html.Add($"<span class=\"excerpt\" dir=\"auto\">{ExcerptOf(row)}</span>");
+        if (row.Work?.Wait is { } wait)
+            html.Add($"<span class=\"waits\" dir=\"auto\">{wait.Text}</span>");
+        else
+            html.Add($"<span class=\"excerpt\" dir=\"auto\">{ExcerptOf(row)}</span>");
         if (row.Unread is { Count: var count })
         {
             var number = count < Unread.MaxCounted ? $"{count}" : $"{count - 1}+";

@@ -8,6 +8,11 @@ using Connect.BoardWeb.Reading.Notifications;
 
 namespace Connect.BoardWeb.Reading.Lists;
 
+/// <summary>What a list of work shows of a topic.</summary>
+/// <param name="Assignee">Shown instead of the participants; null for nobody.</param>
+/// <param name="Wait">Shown instead of the excerpt and of the time of the latest post; null to keep these.</param>
+public sealed record RowWork(RecentAuthor? Assignee, (string Text, DateTimeOffset Since)? Wait);
+
 /// <summary>A topic in a list.</summary>
 /// <param name="Channel">Null if it has not arrived on this node yet.</param>
 /// <param name="Unread">Null for guests, and if there are no unread posts.</param>
@@ -15,6 +20,21 @@ public sealed record TopicRow(TopicView Topic, ChannelView? Channel, TopicActivi
 {
     /// <summary>The next post for a reader who has stopped among those from before their sign-up, which are never unread.</summary>
     public Guid? Next { get; init; }
+
+    /// <summary>Null in ordinary lists.</summary>
+    public RowWork? Work { get; init; }
+
+    /// <summary>The people whose avatars the row shows beside its title.</summary>
+    public IReadOnlyList<RecentAuthor> Faces =>
+        Work switch
+        {
+            null => Activity.Participants,
+            { Assignee: { } assignee } => [assignee],
+            _ => [],
+        };
+
+    /// <summary>The time that the row shows.</summary>
+    public DateTimeOffset Time => Work?.Wait?.Since ?? Topic.LastActivity;
 
     /// <summary>Guests get this topic too, unless the board is for members only.</summary>
     public bool IsPublic =>

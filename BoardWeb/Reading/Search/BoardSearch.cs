@@ -65,12 +65,13 @@ public sealed class BoardSearch(
             return (null, T["SearchNotInTitles"]);
         var others = new List<(ISearchFilter, HashSet<Guid>)>();
         foreach (var (name, value) in excluded.Others)
-            others.Add((FilterOf(name), [.. await FilterOf(name).TopicsAsync(value, user, cancel)]));
+            others.Add((FilterOf(name, value), [.. await FilterOf(name, value).TopicsAsync(value, user, cancel)]));
         // Conversations are searched only if they are asked for, so they need no exclusion.
         return (scope with { Excluded = new(named.Channels, named.Authors, others) }, null);
     }
 
-    private ISearchFilter FilterOf(string name) => topicFilters.First(each => each.Name == name);
+    private ISearchFilter FilterOf(string name, string value) =>
+        topicFilters.First(each => each.Name == name && (each.Value ?? value).Equals(value, StringComparison.OrdinalIgnoreCase));
 
     private async Task<(SearchScope? Scope, string? Fault)> IncludedAsync(
         SearchFilters filters,
@@ -113,7 +114,7 @@ public sealed class BoardSearch(
         var (topics, used) = ((HashSet<Guid>?)null, new List<ISearchFilter>());
         foreach (var (name, value) in filters.Others)
         {
-            var filter = FilterOf(name);
+            var filter = FilterOf(name, value);
             var matching = await filter.TopicsAsync(value, user, cancel);
             topics = [.. topics?.Intersect(matching) ?? matching];
             used.Add(filter);

@@ -7,6 +7,9 @@ public interface ISearchFilter
 {
     string Name { get; }
 
+    /// <summary>Its only value, if filters share their name; else null.</summary>
+    string? Value => null;
+
     /// <summary>One sentence about it for the search page, in the reader's language.</summary>
     string Hint { get; }
 

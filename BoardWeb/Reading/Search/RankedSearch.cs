@@ -71,7 +71,7 @@ public sealed class RankedSearch(
                     };
                 gone.UnionWith(missing.Where(match => gated.HasTopic(match.Topic)).Select(match => match.Row));
                 checksEach |= missing.Exists(match => !gated.Gate!.ShowsRow(match.Id, match.Author));
-                if (gated.Excluded.Topics.Count == 0)
+                if (missing.TrueForAll(match => gated.HasTopic(match.Topic)))
                     continue;
                 // A filter can exclude most topics. Page by page, they would need many turns.
                 ahead = Math.Min(4 * ahead, MaxAhead);

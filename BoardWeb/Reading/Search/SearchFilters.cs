@@ -19,6 +19,9 @@ public sealed record SearchFilters(
     /// <summary>The one of the <see cref="Others"/> for which the page has a switch.</summary>
     public static readonly (string Name, string Value) Solved = ("is", "solved");
 
+    public static readonly (string Name, string Value) Unsolved = ("is", "unsolved"),
+        Unanswered = ("is", "unanswered");
+
     private const string Channel = "in",
         Author = "from",
         After = "after",
@@ -60,8 +63,6 @@ public sealed record SearchFilters(
         static string[] Names(string? name) => string.IsNullOrWhiteSpace(name) ? [] : [name.Trim()];
     }
 
-    public static bool IsSolved(string value) => value.Equals(Solved.Value, StringComparison.OrdinalIgnoreCase);
-
     /// <summary>This name of a channel stands for all titles, unless the board has a channel with it.</summary>
     internal static bool IsTitles(string slug) => slug.Equals("title", StringComparison.OrdinalIgnoreCase);
 
@@ -73,7 +74,7 @@ public sealed record SearchFilters(
                 && start + name.Length + 1 < text.Length
                 && !char.IsWhiteSpace(text[start + name.Length + 1])
                 // Sentences and error messages have "is:" too.
-                && (name != Solved.Name || IsSolved(text[(start + name.Length + 1)..].Split()[0]))
+                && (name != Solved.Name || IsState(text[(start + name.Length + 1)..].Split()[0]))
             );
 
     /// <summary>True if a word that is no filter was probably meant as one: <c>status:open</c>, or <c>from:</c> before a space. Addresses,
@@ -123,6 +124,9 @@ public sealed record SearchFilters(
             Excluded = others.Excluded ?? Excluded,
             InTitles = InTitles,
         };
+
+    private static bool IsState(string value) =>
+        new[] { Solved.Value, Unsolved.Value, Unanswered.Value }.Contains(value, StringComparer.OrdinalIgnoreCase);
 
     private static IEnumerable<string> NamesWith(IEnumerable<string> others) => [Channel, Author, After, Before, .. others];
 
