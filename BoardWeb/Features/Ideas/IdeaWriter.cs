@@ -18,6 +18,7 @@ namespace Connect.BoardWeb.Features.Ideas;
 public sealed class IdeaWriter(
     TopicReader topics,
     ChannelReader channels,
+    IdeaDirectory ideas,
     IdeaVotes votes,
     ChannelPeople people,
     AccountReader accounts,
@@ -95,10 +96,11 @@ public sealed class IdeaWriter(
         var isShown = !(topic.IsHidden || topic.IsHeld || topic.IsEmpty);
         var tellsVoters = isShown && status is not null;
         var followers = tellsVoters ? await commitments.FollowersAsync(topic.Id, cancel) : [];
-        // Finishing a request again takes it off the list to which a later post has brought it back.
+        // A later post or an accepted answer can have replaced the stored status. Setting it again must count.
+        var stored = topic.State.Text(IdeaKinds.Status) ?? "";
         Change[] again =
-            topic.State[IdeaKinds.Status] is { } last && last.Value == status && Idea.IsFinished(last.Value) && topic.LastPost > last.Id
-                ? [new(topic.Id, IdeaKinds.Status, last.Value) { After = topic.LastPost }]
+            status == IdeaKinds.StatusIn(stored) && status != ideas.StatusOf(topic.Id)
+                ? [new(topic.Id, IdeaKinds.Status, stored) { After = topic.LastPost }]
                 : [];
         return await decisions.SaveAsync(
             user,
