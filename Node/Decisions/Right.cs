@@ -81,6 +81,7 @@ public sealed record Right(string Name, Holders Holders)
     public static readonly Right ReadMessagesToStaff = new("read messages to the moderators", Staff);
     public static readonly Right ReadRecords = new("read the standing and history of a person", Staff);
     public static readonly Right ReadChannelRules = new("read who is named in a channel", Staff);
+    public static readonly Right ReadFigures = new("read the figures by month and channel", InChannel);
     public static readonly Right ReadAddresses = new("read email addresses", Administrators) { InAnyStanding = true };
 
     // Accounts.
