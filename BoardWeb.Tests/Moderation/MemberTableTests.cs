@@ -79,15 +79,15 @@ public sealed class MemberTableTests
     public void Figures_compare_a_period_with_the_one_before_and_own_replies_answer_no_topic()
     {
         var (ann, bob, old, busy, lonely) = (Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid());
-        var tally = new PostTally(GrowthPeriod.Of(7, Now));
-        tally.Add(old, ann, Now.AddDays(-7), isFirst: true);
-        tally.Add(old, bob, Now.AddDays(-6), isFirst: false);
-        tally.Add(busy, ann, Now, isFirst: true);
-        tally.Add(busy, ann, Now.AddMinutes(1), isFirst: false);
-        tally.Add(lonely, bob, Now.AddMinutes(2), isFirst: true);
-        tally.Add(busy, bob, Now.AddMinutes(52), isFirst: false);
+        var tally = new PostTally(GrowthPeriod.Of(7, Now).PointOf);
+        tally.Add(Guid.Empty, old, ann, Now.AddDays(-7), isFirst: true);
+        tally.Add(Guid.Empty, old, bob, Now.AddDays(-6), isFirst: false);
+        tally.Add(Guid.Empty, busy, ann, Now, isFirst: true);
+        tally.Add(Guid.Empty, busy, ann, Now.AddMinutes(1), isFirst: false);
+        tally.Add(Guid.Empty, lonely, bob, Now.AddMinutes(2), isFirst: true);
+        tally.Add(Guid.Empty, busy, bob, Now.AddMinutes(52), isFirst: false);
 
-        var growth = tally.Result();
+        var growth = tally.Result(7);
         Assert.Equal((5, 1, 2, 1), (growth.Posts.Value, growth.Posts.Before, growth.Active.Value, growth.Active.Before));
         Assert.Equal([1, 0, 0, 0, 0, 0, 4], growth.Posts.Points);
         Assert.Equal(52, growth.FirstReply);

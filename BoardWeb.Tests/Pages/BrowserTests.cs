@@ -92,7 +92,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await ann.GotoAsync($"/t/{topic}");
         var line = ann.Locator("#here");
         var begins = await ann.EvaluateAsync<double>("document.getElementById('posts').getBoundingClientRect().top");
-        await Assertions.Expect(line).ToContainTextAsync(annsName);
+        await Assertions.Expect(line).ToBeEmptyAsync();
         await bob.GotoAsync($"/t/{topic}");
         await Assertions.Expect(line).ToContainTextAsync(bobsName);
         await Assertions.Expect(bob.Locator("#here")).ToContainTextAsync(annsName);
@@ -109,6 +109,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
             .Expect(bob.GetByRole(AriaRole.Switch, new() { Name = "Show when I am online", Checked = false }))
             .ToBeVisibleAsync();
         await bob.GotoAsync($"/t/{topic}");
+        await (await OpenAsync(ring.B)).GotoAsync($"/t/{topic}");
         await Assertions.Expect(bob.Locator("#here")).ToContainTextAsync(annsName);
         await Assertions.Expect(bob.Locator("#here")).Not.ToContainTextAsync(bobsName);
 

@@ -27,9 +27,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         var topic = await mariaDb.TopicAsync();
         var (ann, bob) = (await PersonAsync(mariaDb.A, "Ann"), await PersonAsync(mariaDb.B, "Bob"));
         using var anns = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live", session: ann.Session);
-        await UntilAsync(anns, line =>
-            line.Contains(ann.Name, StringComparison.Ordinal) && line.StartsWith("Here now (1): ", StringComparison.Ordinal)
-        );
+        Assert.Empty((await anns.NextAsync("here")).Data); // she is alone
         using (var bobs = await Listener.OpenAsync(mariaDb.B, $"/t/{topic}/live", session: bob.Session))
         {
             await UntilAsync(bobs, line =>
@@ -45,7 +43,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
                 "the page has his name"
             );
         }
-        await UntilAsync(anns, line => !line.Contains(bob.Name, StringComparison.Ordinal));
+        await UntilAsync(anns, line => line.Length == 0);
     }
 
     [Fact]
@@ -70,7 +68,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         var topic = await mariaDb.TopicAsync();
         var ann = await PersonAsync(mariaDb.A, "Ann");
         using var hers = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live", session: ann.Session);
-        await UntilAsync(hers, line => line.Contains(ann.Name, StringComparison.Ordinal));
+        await UntilAsync(hers, line => line.Length == 0);
 
         using var stream = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live");
         await UntilAsync(stream, line =>
@@ -136,9 +134,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         await browser.GoAsync("/account");
         var account = await browser.SendAsync("#shown", ("Shown", "false"));
         Assert.Equal("true", account.QuerySelector("#shown [name=Shown]")!.GetAttribute("value"));
-        await UntilAsync(stage, anns, line =>
-            !line.Contains(bob.Name, StringComparison.Ordinal) && line.StartsWith("Here now (1): ", StringComparison.Ordinal)
-        );
+        await UntilAsync(stage, anns, line => line.Length == 0);
         await browser.SendAsync("#shown", ("Shown", "false"));
         await browser.SendAsync("#shown", ("Shown", "true"));
         await browser.SendAsync("#shown", ("Shown", "perhaps"));
@@ -200,7 +196,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
             Assert.Equal(before, Counts());
             using (var guest = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live"))
             {
-                await UntilAsync(guest, line => line.Contains("1 guest", StringComparison.Ordinal));
+                await UntilAsync(guest, line => line.Length == 0);
                 await Wait.UntilAsync(() => Task.FromResult(mariaDb.A.Daemon.Relay.Calls > before.A), "the other node was told");
             }
             var (after, end) = await QuietAsync();
@@ -279,7 +275,8 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         var topic = await mariaDb.TopicAsync();
         node.Daemon.Broken = true;
         using var guest = await Listener.OpenAsync(node, $"/t/{topic}/live");
-        await ReadUntilAsync(guest, line => line == "Here now (1): 1 guest");
+        using var other = await Listener.OpenAsync(node, $"/t/{topic}/live");
+        await ReadUntilAsync(guest, line => line == "Here now (2): 2 guests");
     }
 
     [Fact]

@@ -17,9 +17,13 @@ public sealed class NodeNames
     /// <summary>The server ids of the other members that may be accepting posts, also behind a partition.</summary>
     public IReadOnlyList<long> OtherWriters { get; private set; } = [];
 
+    /// <summary>The ring has more than one member, whether they work or not.</summary>
+    public bool AreSeveral { get; private set; }
+
     /// <summary>Adds the members of a report. Other names are kept.</summary>
     public void Update(NodeReport report)
     {
+        AreSeveral = report.Members.Count(m => m.State != NodeState.Left) > 1;
         var writers = report.Members.Where(m => m.State is not (NodeState.Joining or NodeState.Maintenance or NodeState.Left));
         OtherWriters = [.. writers.Where(m => m.Name != report.Name).Select(m => (long)m.ServerId)];
         if (report.Members.All(m => _names.TryGetValue(m.ServerId, out var name) && name == m.Name))

@@ -1,5 +1,6 @@
 using System.Text.Encodings.Web;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
@@ -20,7 +21,8 @@ public sealed class MemberParts(
     ModerationCount waiting,
     BoardSettings settings,
     PageTheme theme,
-    IWriteState gate
+    IWriteState gate,
+    NodeNames nodes
 )
 {
     /// <summary>Higher numbers of notifications are shown as "99+".</summary>
@@ -55,6 +57,7 @@ public sealed class MemberParts(
             Viewer.Of(user).ModeratesAny,
             Identity.MayModerate(user),
             Identity.MayAdminister(user),
+            nodes.AreSeveral,
             await waiting.OfAsync(user, context.RequestAborted)
         );
         return shape with

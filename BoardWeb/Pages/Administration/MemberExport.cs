@@ -30,11 +30,7 @@ public sealed class MemberExport(
         // All at once, because a visit would move somebody past a cursor.
         var members = (await directory.CurrentAsync(cancel)).Find(filter, now, null, int.MaxValue);
         var addressesOf = withAddresses ? await addresses.BeginExportAsync(user, cancel) : null;
-        var separator = Spreadsheet.SeparatorOf(CultureInfo.CurrentCulture);
-        response.ContentType = "text/csv; charset=utf-8";
-        response.Headers.ContentDisposition = "attachment; filename=\"members.csv\"";
-        response.Headers.CacheControl = "no-store";
-        await response.WriteAsync(Spreadsheet.ByteOrderMark + Spreadsheet.Line(Titles(withAddresses), separator), cancel);
+        var separator = await Spreadsheet.BeginAsync(response, "members.csv", Titles(withAddresses), cancel);
         foreach (var some in members.Chunk(RowsAtOnce))
         {
             var listed = await ExportRetry.ReadAsync(() => listing.OfAsync(some, user, cancel), cancel);

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Integrations.Mailings;
+using Connect.BoardWeb.Moderation.Figures;
 using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Reading.Activity;
 
@@ -18,6 +19,6 @@ internal static class MemberServices
         services.AddSingleton<MemberAddresses>().AddSingleton<AddressReads>().AddSingleton<PersonNotes>().AddSingleton<PersonWarnings>();
         services.AddSingleton<IMemberActions, StandingActions>();
         services.AddSingleton<Contributions>().AddSingleton<BoardGrowth>().AddSingleton<ChannelFiles>().AddSingleton<OpenWork>();
-        services.AddSingleton<IOpenWork, FailingWebhooks>();
+        services.AddSingleton<IOpenWork, FailingWebhooks>().AddSingleton<FigureReader>();
     }
 }

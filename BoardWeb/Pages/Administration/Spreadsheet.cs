@@ -7,7 +7,19 @@ namespace Connect.BoardWeb.Pages.Administration;
 public static partial class Spreadsheet
 {
     /// <summary>Without it, Excel does not read the file as UTF-8.</summary>
-    public const string ByteOrderMark = "\uFEFF";
+    private const string ByteOrderMark = "\uFEFF";
+
+    /// <summary>Begins a download with its first line.</summary>
+    /// <returns>The separator for the other lines.</returns>
+    public static async Task<char> BeginAsync(HttpResponse response, string file, IEnumerable<string> titles, CancellationToken cancel)
+    {
+        var separator = SeparatorOf(CultureInfo.CurrentCulture);
+        response.ContentType = "text/csv; charset=utf-8";
+        response.Headers.ContentDisposition = $"attachment; filename=\"{file}\"";
+        response.Headers.CacheControl = "no-store";
+        await response.WriteAsync(ByteOrderMark + Line(titles, separator), cancel);
+        return separator;
+    }
 
     /// <summary>Excel expects semicolons where numbers have a decimal comma.</summary>
     public static char SeparatorOf(CultureInfo language) => language.NumberFormat.NumberDecimalSeparator == "," ? ';' : ',';

@@ -23,6 +23,11 @@ internal static class CoreSections
             IsFor = user => user.MaySomewhere(Right.ReadQueue),
             Count = c => c.RequestServices.GetRequiredService<ModerationCount>().OfAsync(c.User, c.RequestAborted),
         },
+        new(SectionGroup.Staff, 30, "/admin/figures", () => T["Figures"])
+        {
+            IsFor = user => user.MaySomewhere(Right.ReadFigures),
+            Under = "/admin",
+        },
         new(SectionGroup.People, 10, "/admin/members", () => T["Section.Members"]) { Help = "/help/members" },
         new(SectionGroup.People, 30, "/admin/invitations", () => T["Section.Invitations"])
         {

@@ -7,33 +7,76 @@ using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Reading.Activity;
 
-/// <summary>Reads the <see cref="Growth"/> for administrators from the search index. Only published posts in channels count, so private
-/// conversations change no figure.</summary>
-public sealed class BoardGrowth(SearchIndexer indexer, TopicDirectory directory, MergedAccounts merged, TimeProvider time)
+/// <summary>Counts the posts in the search index. Only published posts in channels count, so private conversations change no
+/// figure.</summary>
+public sealed class BoardGrowth(
+    SearchIndexer indexer,
+    TopicDirectory directory,
+    MergedAccounts merged,
+    IAnsweredTopics answered,
+    TimeProvider time
+)
 {
     /// <summary>Figures of more posts than this are kept for <see cref="KeptFor"/>, so that a request does not read them all.</summary>
     private const int MaxReadAgain = 500;
+
+    /// <summary>The number of topics whose answers one query reads.</summary>
+    private const int TopicsAtOnce = 1000;
 
     private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(5);
 
     /// <summary>With the timestamp of their reading.</summary>
     private readonly Cache<GrowthPeriod, (Growth? Growth, long At)> _kept = new(4 * GrowthPeriod.Choices.Count);
 
-    /// <summary>Null while the index is not available.</summary>
+    /// <summary>False while the figures lack some posts.</summary>
+    public bool IsComplete => indexer.IsComplete;
+
+    /// <summary>For administrators. Null while the index is not available.</summary>
     public async Task<Growth?> OfAsync(GrowthPeriod period, CancellationToken cancel)
     {
         if (_kept.Last(period) is ({ } kept, var at) && time.GetElapsedTime(at) < KeptFor)
             return kept;
+        var (began, isComplete) = (time.GetTimestamp(), IsComplete);
+        var times = SearchScope.Everything with
+        {
+            From = new DateTimeOffset(period.First.AddDays(-period.Days), TimeSpan.Zero),
+            Until = new DateTimeOffset(period.Today.AddDays(1), TimeSpan.Zero),
+        };
+        var growth = (await TallyAsync(period.PointOf, Viewer.Staff, times, cancel))?.Result(period.Points);
+        if (isComplete && growth is not null && growth.Posts.Value + growth.Posts.Before > MaxReadAgain)
+            _kept.Put(period, (growth, began));
+        return growth;
+    }
+
+    /// <summary>All posts that a reader can see. The points are the <see cref="CalendarMonth.Number"/> of their times. Null while the index
+    /// is not available.</summary>
+    /// <param name="channels">Empty for all.</param>
+    public Task<PostTally?> ByMonthAsync(Viewer viewer, IReadOnlyList<Guid> channels, CancellationToken cancel) =>
+        TallyAsync(at => CalendarMonth.Of(at).Number, viewer, new(null, channels, []), cancel);
+
+    /// <summary>The topics with an accepted answer, whoever can see them.</summary>
+    public async Task<HashSet<Guid>> SolvedAsync(CancellationToken cancel)
+    {
+        var solved = new HashSet<Guid>();
+        foreach (var some in (await directory.CurrentAsync(cancel)).AllIds().Chunk(TopicsAtOnce))
+            solved.UnionWith((await answered.AcceptingRowsAsync(some, cancel)).Keys);
+        return solved;
+    }
+
+    private async Task<PostTally?> TallyAsync(
+        Func<DateTimeOffset, int?> pointOf,
+        Viewer viewer,
+        SearchScope within,
+        CancellationToken cancel
+    )
+    {
         if (indexer.Index is not { } index)
             return null;
-        var (began, isComplete) = (time.GetTimestamp(), indexer.IsComplete);
         await directory.CurrentAsync(cancel);
+        var scope = within with { Gate = new(directory, viewer with { OnlyPublished = true }), Lag = await indexer.LagAsync(cancel) };
         try
         {
-            var growth = await index.ReadAsync(c => Read(c, period, cancel), cancel);
-            if (isComplete && growth.Posts.Value + growth.Posts.Before > MaxReadAgain)
-                _kept.Put(period, (growth, began));
-            return growth;
+            return await index.ReadAsync(reader => Read(reader, scope, new(pointOf), cancel), cancel);
         }
         catch (ObjectDisposedException)
         {
@@ -41,17 +84,17 @@ public sealed class BoardGrowth(SearchIndexer indexer, TopicDirectory directory,
         }
     }
 
-    private Growth Read(IndexReader index, GrowthPeriod period, CancellationToken cancel)
+    private PostTally Read(IndexReader index, SearchScope scope, PostTally tally, CancellationToken cancel)
     {
-        var scope = SearchScope.Everything with { Gate = new(directory, Viewer.Staff with { OnlyPublished = true }) };
-        var from = new DateTimeOffset(period.First.AddDays(-period.Days), TimeSpan.Zero);
-        var tally = new PostTally(period);
-        foreach (var entry in index.Between(from, new(period.Today.AddDays(1), TimeSpan.Zero)))
+        var withdrawn = scope.Lag.WithdrawnIn(index).ToHashSet();
+        foreach (var entry in index.Between(scope.From ?? DateTimeOffset.UnixEpoch, scope.Until ?? time.GetUtcNow().AddDays(1)))
         {
             cancel.ThrowIfCancellationRequested();
-            if (scope.Admits(entry) && scope.TopicOf(entry.Topic) is { Hidden: false, HeldFor: null })
-                tally.Add(entry.Topic, merged.Resolve(entry.Author), Uuid7.TimeOf(entry.Id), entry.IsFirst);
+            if (withdrawn.Contains(entry.Row) || !scope.Admits(entry))
+                continue;
+            if (scope.TopicOf(entry.Topic) is { Hidden: false, HeldFor: null } topic)
+                tally.Add(topic.Channel, entry.Topic, merged.Resolve(entry.Author), Uuid7.TimeOf(entry.Id), entry.IsFirst);
         }
-        return tally.Result();
+        return tally;
     }
 }

@@ -16,58 +16,134 @@ public sealed record Growth(
     IReadOnlyList<Guid> Unanswered
 );
 
-/// <summary>Makes the <see cref="Growth"/> from the posts of a period and of the one before it. Without I/O.</summary>
-public sealed class PostTally(GrowthPeriod period)
+/// <summary>Counts posts by the points of a chart, for the board and for each channel. Without I/O.</summary>
+/// <param name="pointOf">The point of a time, from 0 on; null for the time before the chart.</param>
+public sealed class PostTally(Func<DateTimeOffset, int?> pointOf)
 {
     private const int ShownTopics = 5;
 
-    private readonly Dictionary<DateTime, int> _posts = [];
+    /// <summary>The point of all times before the chart.</summary>
+    private const int Before = -1;
+
+    private readonly PlaceTally _board = new();
+    private readonly Dictionary<Guid, PlaceTally> _channels = [];
     private readonly Dictionary<Guid, TopicTally> _topics = [];
-    private readonly HashSet<(int Point, Guid Author)> _authors = [];
-    private readonly HashSet<Guid> _earlierAuthors = [];
+
+    /// <summary>The first point with a post; null if there is none.</summary>
+    public int? FirstPoint { get; private set; }
 
     /// <summary>Posts must come in the order of their times.</summary>
     /// <param name="isFirst">It begins its topic.</param>
-    public void Add(Guid topic, Guid author, DateTimeOffset at, bool isFirst)
+    public void Add(Guid channel, Guid topic, Guid author, DateTimeOffset at, bool isFirst)
     {
-        _posts[at.UtcDateTime.Date] = _posts.GetValueOrDefault(at.UtcDateTime.Date) + 1;
-        if (period.PointOf(at) is not { } point)
-        {
-            _earlierAuthors.Add(author);
+        var point = pointOf(at) ?? Before;
+        if (!_channels.TryGetValue(channel, out var place))
+            _channels[channel] = place = new();
+        var onBoard = _board.Add(point, author);
+        var inChannel = place.Add(point, author);
+        if (point == Before)
             return;
-        }
-        _authors.Add((point, author));
+        FirstPoint ??= point;
         if (!_topics.TryGetValue(topic, out var tally))
-            _topics[topic] = tally = new(topic, isFirst ? at : null, point);
+        {
+            _topics[topic] = tally = new(topic, isFirst ? at : null);
+            if (isFirst)
+            {
+                onBoard.Opened.Add(tally);
+                inChannel.Opened.Add(tally);
+            }
+        }
         tally.Posts++;
         if (tally.People.Add(author) && tally.People.Count == 2 && tally.Opened is { } opened)
             tally.FirstReply = (int)(at - opened).TotalMinutes;
     }
 
-    public Growth Result()
+    /// <summary>The whole board, compared with the time before the chart.</summary>
+    /// <param name="points">The length of the chart.</param>
+    public Growth Result(int points)
     {
-        var people = _authors.CountBy(each => each.Point).ToDictionary();
-        var points = Enumerable.Range(0, period.Points).Select(point => people.GetValueOrDefault(point));
-        var answered = _topics.Values.Where(topic => topic.FirstReply is not null).ToList();
+        var (before, each) = (_board.At(Before), _board.Between(0, points - 1));
         var busiest = _topics.Values.OrderByDescending(topic => (topic.Posts, topic.People.Count, topic.Id)).Take(ShownTopics);
         return new(
-            new(_authors.Select(each => each.Author).Distinct().Count(), _earlierAuthors.Count, [.. points]),
-            period.Sum(day => _posts.GetValueOrDefault(day)),
-            answered.Count == 0 ? null : MedianOf(answered),
-            [.. answered.GroupBy(topic => topic.Point).OrderBy(point => point.Key).Select(point => MedianOf(point))],
+            new(_board.LastPoints.Values.Count(point => point != Before), before.Authors, each.ConvertAll(point => point.Authors)),
+            new(each.Sum(point => point.Posts), before.Posts, each.ConvertAll(point => point.Posts)),
+            FirstReplyOf(_topics.Values),
+            [.. each.Select(point => FirstReplyOf(point.Opened)).OfType<int>()],
             [.. busiest.Select(topic => new BusyTopic(topic.Id, topic.Posts, topic.People.Count))],
             [.. _topics.Values.Where(topic => topic is { Opened: not null, FirstReply: null }).Select(topic => topic.Id).OrderDescending()]
         );
     }
 
-    private static int MedianOf(IEnumerable<TopicTally> topics)
+    /// <summary>The points from the first to the last, together.</summary>
+    /// <param name="channel">Null for all.</param>
+    /// <param name="solved">The topics with an accepted answer.</param>
+    public PeriodFigures Of(Guid? channel, int first, int last, IReadOnlySet<Guid> solved)
     {
-        var minutes = topics.Select(topic => topic.FirstReply.GetValueOrDefault()).Order().ToList();
-        return (minutes[(minutes.Count - 1) / 2] + minutes[minutes.Count / 2]) / 2;
+        var points = (channel is { } id ? _channels.GetValueOrDefault(id) : _board)?.Between(first, last) ?? [];
+        var opened = points.SelectMany(point => point.Opened).ToList();
+        return new(
+            Topics: opened.Count,
+            Posts: points.Sum(point => point.Posts),
+            NewAuthors: points.Sum(point => point.NewAuthors),
+            Answered: opened.Count(topic => topic.FirstReply is not null),
+            Solved: opened.Count(topic => solved.Contains(topic.Id)),
+            FirstReplyMinutes: FirstReplyOf(opened)
+        );
     }
 
-    /// <param name="Opened">Null if it was begun before the period.</param>
-    private sealed record TopicTally(Guid Id, DateTimeOffset? Opened, int Point)
+    /// <summary>The median of the topics that have one.</summary>
+    private static int? FirstReplyOf(IEnumerable<TopicTally> topics)
+    {
+        var minutes = topics.Select(topic => topic.FirstReply).OfType<int>().Order().ToList();
+        return minutes.Count == 0 ? null : (minutes[(minutes.Count - 1) / 2] + minutes[minutes.Count / 2]) / 2;
+    }
+
+    /// <summary>The board, or one channel.</summary>
+    private sealed class PlaceTally
+    {
+        /// <summary>Stands for all points without a post.</summary>
+        private static readonly PointTally Empty = new();
+
+        private readonly Dictionary<int, PointTally> _points = [];
+
+        /// <summary>By author, the point of their latest post.</summary>
+        public Dictionary<Guid, int> LastPoints { get; } = [];
+
+        public PointTally At(int point) => _points.GetValueOrDefault(point, Empty);
+
+        public List<PointTally> Between(int first, int last) => [.. Enumerable.Range(first, last - first + 1).Select(At)];
+
+        /// <summary>Counts a post, and returns its point.</summary>
+        public PointTally Add(int point, Guid author)
+        {
+            if (!_points.TryGetValue(point, out var tally))
+                _points[point] = tally = new();
+            tally.Posts++;
+            var isNew = !LastPoints.TryGetValue(author, out var last);
+            if (isNew)
+                tally.NewAuthors++;
+            if (isNew || last != point)
+            {
+                tally.Authors++;
+                LastPoints[author] = point;
+            }
+            return tally;
+        }
+    }
+
+    private sealed class PointTally
+    {
+        public int Posts { get; set; }
+
+        public int Authors { get; set; }
+
+        public int NewAuthors { get; set; }
+
+        public List<TopicTally> Opened { get; } = [];
+    }
+
+    /// <param name="Opened">Null if it was begun before the chart.</param>
+    private sealed record TopicTally(Guid Id, DateTimeOffset? Opened)
     {
         public int Posts { get; set; }
 

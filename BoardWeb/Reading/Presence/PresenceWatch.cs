@@ -60,7 +60,7 @@ public sealed class PresenceWatch(
         return subscription;
     }
 
-    /// <summary>The last known readers of a topic. Readers on other nodes are included only if the topic is open on this node.</summary>
+    /// <summary>The readers that pages show: the last known ones, if there are several and the topic is open on this node.</summary>
     public TopicPresence Known(Guid topic, ClaimsPrincipal reader) =>
         _places.GetValueOrDefault(topic)?.Line.For(reader).Here ?? TopicPresence.Empty(topic);
 
@@ -114,8 +114,7 @@ public sealed class PresenceWatch(
             place.Show(others.TryGetValue(place.Topic, out var elsewhere) ? TopicPresence.Merge(place.Topic, [own, elsewhere]) : own);
         }
         foreach (var page in opened)
-            if (_places[page.TopicId].Line is { Here.IsEmpty: false } line)
-                page.Push(line);
+            page.Push(_places[page.TopicId].Line);
     }
 
     /// <returns>The pages that are new.</returns>
@@ -206,11 +205,12 @@ public sealed class PresenceWatch(
 
         public PresenceTally Own { get; } = new(topic);
 
-        /// <summary>The readers on all nodes.</summary>
+        /// <summary>The readers on all nodes. Empty while there is only one, who needs no line about themselves.</summary>
         public PresenceLine Line { get; private set; } = new(TopicPresence.Empty(topic));
 
-        public void Show(TopicPresence readers)
+        public void Show(TopicPresence all)
         {
+            var readers = all.Count > 1 ? all : TopicPresence.Empty(Topic);
             if (readers.Equals(Line.Here))
                 return;
             Line = new(readers);
