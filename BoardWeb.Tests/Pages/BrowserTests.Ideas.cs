@@ -62,7 +62,7 @@ public sealed partial class BrowserTests
         await page.SetViewportSizeAsync(360, 700);
         await CheckAsync("phone-topic");
         await page.GotoAsync("/assigned");
-        await Assertions.Expect(page.Locator(".ideas .title")).ToHaveTextAsync("Lights on the outer jetty");
+        await Assertions.Expect(page.Locator(".topics .title")).ToHaveTextAsync("Lights on the outer jetty");
         await CheckAsync("phone-assigned");
 
         async Task CheckAsync(string name)

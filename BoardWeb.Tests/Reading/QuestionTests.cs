@@ -251,7 +251,7 @@ public sealed class QuestionTests(MariaDbStage stage) : IAsyncLifetime
         const string Typed = "is:open -status:closed from: ann Error: it is: std::map https://a.example 10:30 \"has:link\"";
         var answer = await _mona.CallAsync($"GET search?q={Uri.EscapeDataString(Typed)}");
         Assert.Equal(["is:open", "status:closed", "from:"], answer["unknownFilters"]!.AsArray().Select(word => $"{word}"));
-        Assert.Contains("“is:unsolved”", (await PageAsync("winch is:unsolved")).QuerySelector("#unknown-filters")!.TextContent);
+        Assert.Contains("“is:closed”", (await PageAsync("winch is:closed")).QuerySelector("#unknown-filters")!.TextContent);
     }
 
     [Fact]
