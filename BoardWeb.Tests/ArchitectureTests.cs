@@ -109,7 +109,7 @@ public sealed partial class ArchitectureTests
         ("It finds the lowest role that a stored grant needed.", ["Moderation/Holds/HoldRule"]),
         (
             "It is a part of the rule for reading, or shares results between equal readers.",
-            ["Forum/Posts/PostPages", "Integrations/Archive/ExportGate", "Pages/MemberParts", "Reading/Notifications/TopicNews"]
+            ["Forum/Posts/PostPages", "Integrations/Archive/ExportGate", "Pages/MemberParts"]
         ),
     ];
 

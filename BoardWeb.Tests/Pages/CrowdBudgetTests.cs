@@ -11,8 +11,10 @@ using Connect.BoardWeb.Features.Reactions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation.People;
+using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Notifications;
@@ -49,6 +51,10 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
 
         await crowd.WriteAsync(next => crowd.HeldPost(next, topic));
         Assert.InRange(await crowd.RowsAsync(() => count.OfAsync(crowd.Staff, default)), 1, 4000);
+
+        var work = crowd.Node.Service<OpenWork>();
+        Assert.Equal(2, (await work.OfAsync(crowd.Staff, default)).Count(item => item.Address == "/moderation"));
+        Assert.InRange(await crowd.RowsAsync(() => work.OfAsync(crowd.Staff, default)), 1, 4000);
 
         // Entries of other channels, and deleted ones, come first. They cost little, and change nothing.
         var own = await crowd.TopicAsync(crowd.Moderated);
@@ -212,6 +218,130 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
         await crowd.CallAsync(HttpMethod.Delete, $"accounts/{author}/removal");
         await crowd.Node.StepAsync();
         Assert.Equal(Topics, known.Places(topics, Viewer.Guest).Count);
+    }
+
+    [Fact]
+    public async Task The_notifications_of_staff_ask_for_notes_only_in_topics_that_have_some()
+    {
+        var reader = crowd.Node.Service<NotificationReader>();
+        var account = (await crowd.Node.Service<AccountReader>().FindAsync(crowd.Accounts[5], default))!;
+        ClaimsPrincipal[] people = [Identity.Of(account, "test", DateTimeOffset.UtcNow), crowd.OfChannel, crowd.Staff];
+        var rows = await crowd.WriteAsync(next =>
+            Enumerable.Range(0, NotificationReader.PageSize).SelectMany(_ => crowd.Topic(next, crowd.General, crowd.Accounts[0]))
+        );
+        var topics = rows.Where(row => row.Table == CoreTables.Topic).Select(row => row.Id).ToList();
+        var noted = topics[^1];
+        await crowd.WriteAsync(next =>
+            people.SelectMany(_ => topics, (by, topic) => new NewNotificationLevel(next(), Identity.AccountOf(by)!.Value, topic, "follow"))
+        );
+        await crowd.WriteAsync(next => topics.SelectMany(topic => Enumerable.Range(0, 10).Select(_ => crowd.Post(next(), topic))));
+        int[] counts = await CountsAsync();
+        Assert.Equal([10, 10, 10], counts);
+
+        await crowd.WriteAsync(next => Note(next, next()));
+        counts = await CountsAsync();
+        Assert.Equal([10, 10, 11], counts);
+
+        await crowd.Node.Service<NotedTopics>().ResetAsync(default);
+        await crowd.WriteAsync(next => [crowd.Post(next(), noted)]);
+        var ofMember = await crowd.RowsAsync(() => CountAsync(people[0]));
+        foreach (var staff in people[1..])
+            Assert.InRange(await crowd.RowsAsync(() => CountAsync(staff)), 1, ofMember + 300);
+        counts = await CountsAsync();
+        Assert.Equal([11, 11, 12], counts);
+
+        NewRow[] Note(Func<Guid> next, Guid post) =>
+            [crowd.Post(post, noted), new NewDecision(next(), post, DecisionProperty.Review, Approval.ForStaff, crowd.Accounts[0], "")];
+
+        Task<int[]> CountsAsync() => Task.WhenAll(people.Select(CountAsync));
+
+        async Task<int> CountAsync(ClaimsPrincipal user) =>
+            (await reader.PageAsync(user, null, NotificationReader.PageSize, default)).Items.Single(item => item.Topic == noted).Posts;
+    }
+
+    [Fact]
+    public async Task A_sign_up_outdates_topics_only_if_it_changes_a_shown_name()
+    {
+        var (directory, topic) = (crowd.Node.Service<TopicDirectory>(), await crowd.TopicAsync(crowd.General));
+        var applicant = Guid.Empty;
+        Assert.False(await OutdatesAsync(next => [new NewAccount(applicant = next(), "Newcomer", "newcomer"), Role(next, Roles.Reader)]));
+        Assert.False(await OutdatesAsync(next => [Role(next, Roles.Member)]));
+        Assert.True(await OutdatesAsync(next => [Role(next, Roles.Moderator)]));
+        Assert.True(await OutdatesAsync(next => [Role(next, Roles.Member)]));
+        Assert.True(await OutdatesAsync(next => [new NewAccount(next(), "NEWCOMER", "newcomer")]));
+
+        var renamed = NameQueries.ValueOf("Settled");
+        Assert.True(await OutdatesAsync(next => [new NewDecision(next(), applicant, DecisionProperty.Name, renamed, applicant, "")]));
+        Assert.True(await OutdatesAsync(next => [new NewAccount(next(), "Settled", "settled")]));
+
+        var late = Guid.Empty;
+        await crowd.WriteAsync(next => PostOfLate(next, late = next()));
+        Assert.True(await OutdatesAsync(_ => [new NewAccount(late, "Late", "late")]));
+
+        NewRow Role(Func<Guid> next, string role) => new NewDecision(next(), applicant, DecisionProperty.Role, role, applicant, "");
+
+        NewRow[] PostOfLate(Func<Guid> next, Guid author) => [crowd.Post(next(), topic, by: author)];
+
+        async Task<bool> OutdatesAsync(Func<Func<Guid>, IEnumerable<NewRow>> rows)
+        {
+            var before = directory.VersionOf(topic);
+            await crowd.WriteAsync(rows);
+            return directory.VersionOf(topic) > before;
+        }
+    }
+
+    [Fact]
+    public async Task A_long_topic_is_numbered_again_only_if_an_earlier_post_gains_or_loses_its_number()
+    {
+        var (positions, began, by) = (crowd.Node.Service<PostPositionReader>(), DateTimeOffset.UtcNow.AddDays(-1), crowd.Accounts[0]);
+        var topic = Guid.CreateVersion7(began);
+        List<Guid> posts = [.. Enumerable.Range(1, Held).Select(i => Guid.CreateVersion7(began.AddSeconds(i)))];
+        await crowd.WriteAsync(next =>
+            [
+                new ImportedRow(topic, CoreTables.Topic, [crowd.General, by, "A long topic", null]),
+                .. posts.Select(post => new ImportedRow(post, CoreTables.Post, [topic, by, null, "A post.", null])),
+                new NewImportNote(next(), topic),
+            ]
+        );
+        await AssertCountAsync(Held);
+
+        await crowd.WriteAsync(next => [new NewPostRevision(next(), posts[5], by, RevisionKind.Delete, "")]);
+        await crowd.WriteAsync(next => [new NewDecision(next(), topic, DecisionProperty.Title, "Still long", by, "")]);
+        Assert.InRange(await crowd.RowsAsync(() => AssertCountAsync(Held)), 0, 50);
+
+        await crowd.WriteAsync(next => [new NewDecision(next(), posts[6], DecisionProperty.Review, Approval.Rejected, by, "")]);
+        await AssertCountAsync(Held - 1);
+
+        async Task AssertCountAsync(int expected) => Assert.Equal(expected, (await positions.OfAsync(topic, default))!.Count);
+    }
+
+    [Fact]
+    public async Task The_approvals_of_a_selection_share_their_statements()
+    {
+        const int Selected = 100;
+        var topic = await crowd.TopicAsync(crowd.General);
+        var rows = await crowd.WriteAsync(next => Enumerable.Range(0, Selected).SelectMany(_ => crowd.HeldPost(next, topic)));
+        var selection = new { action = "approve", ids = rows.Where(row => row.Table == CoreTables.Post).Select(row => row.Id) };
+
+        Assert.InRange(await crowd.StatementsAsync(() => crowd.CallAsync(HttpMethod.Post, "decisions", selection)), 1, Selected);
+
+        var shown = await crowd.Node.Service<PostReader>().FindAsync([.. selection.ids], Viewer.Guest, default);
+        Assert.Equal(Selected, shown.Count);
+    }
+
+    [Fact]
+    public async Task Files_are_added_up_in_several_statements()
+    {
+        const string Type = "application/zip";
+        var (space, by) = (crowd.Node.Service<FileSpace>(), crowd.Accounts[7]);
+        await crowd.WriteAsync(next => Enumerable.Range(0, People).Select(_ => Upload(next(), next())));
+        var expected = new SpaceUse(People, 3 * People);
+
+        Assert.Equal(expected, (await space.ByTypeAsync(default)).Single(each => each.Type == Type).Use);
+        Assert.Equal(new SpaceOfPerson(by, "Person8", expected), (await space.ByPersonAsync(default))[0]);
+        Assert.InRange(await crowd.StatementsAsync(() => space.ByTypeAsync(default)), 4, 8);
+
+        NewRow Upload(Guid id, Guid bytes) => new(id, CoreTables.File, [by, "a.zip", Type, new byte[32], bytes, 3, 0, 0, null, 0, 0, 0]);
     }
 
     /// <summary>A board with many accounts on a server of its own, on which only the tests cause work.</summary>

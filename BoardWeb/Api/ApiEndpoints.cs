@@ -171,9 +171,9 @@ public static class ApiEndpoints
             return TokenLimits.Refused(user);
         var (found, asked) = (SearchResult.Empty, isQuestion ? Question.Of(query, matchesSome: isBest, typos != false) : query);
         if (isRanked)
-            found = await ranked.FindAsync(asked, scope, RankCursor.Of(after), count, user, cancel);
+            found = await ranked.FindAsync(asked, scope with { Counts = true }, RankCursor.Of(after), count, user, cancel);
         else if (string.IsNullOrEmpty(kind))
-            found = await search.FindAsync(asked, scope, cursor, count, user, cancel);
+            found = await search.FindAsync(asked, scope with { Counts = true }, cursor, count, user, cancel);
         if (found.Fault is { } why)
             return Problem(503, why);
         var others = isRanked && after is not null ? [] : await items.FindAsync(query, scope, (kind, cursor, count), user, cancel);

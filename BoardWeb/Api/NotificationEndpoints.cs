@@ -85,6 +85,7 @@ internal static class NotificationEndpoints
             .AddProjection<ReaderTopics>()
             .AddSingleton<PostRanges>()
             .AddSingleton<Unread>()
+            .AddProjection<NotedTopics>()
             .AddSingleton<TopicNews>()
             .AddSingleton<SeenNotifications>()
             .AddSingleton<NotificationReader>()

@@ -105,6 +105,29 @@ public static class NameQueries
             $"IF(d.value IN ('{Roles.Moderator}', '{Roles.Administrator}') AND {IsOpen(id)}, d.value, NULL)"
         );
 
+    /// <summary>True if one of these accounts has or had a <see cref="StaffRole"/>.</summary>
+    public static bool AnyWasStaff(DbConnection connection, IEnumerable<Guid> accounts) =>
+        connection.ExecuteScalar<bool>(
+            $"""
+            SELECT EXISTS (SELECT 1 FROM decision d FORCE INDEX (by_subject) WHERE d.subject_id IN @accounts
+              AND d.property = '{DecisionProperty.Role}' AND d.value IN ('{Roles.Moderator}', '{Roles.Administrator}'))
+            """,
+            new { accounts = accounts.Select(Ids.Bytes) }
+        );
+
+    /// <summary>True if another account has or had the first name of one of these. Then <see cref="Shown"/> adds a suffix to one.</summary>
+    public static bool AnyHasRival(DbConnection connection, IEnumerable<Guid> accounts) =>
+        connection.ExecuteScalar<bool>(
+            $"""
+            SELECT EXISTS (SELECT 1 FROM account a WHERE a.id IN @accounts AND COALESCE(
+              (SELECT 1 FROM account rival WHERE rival.name_key = a.name_key AND rival.id <> a.id LIMIT 1),
+              (SELECT 1 FROM decision rival FORCE INDEX (by_value) WHERE rival.property = '{DecisionProperty.Name}'
+                AND SUBSTRING_INDEX(rival.value, '/', 1) = a.name_key LIMIT 1)
+            ) IS NOT NULL)
+            """,
+            new { accounts = accounts.Select(Ids.Bytes) }
+        );
+
     /// <summary>The displayed names of the accounts that have arrived.</summary>
     public static Dictionary<Guid, string> Of(DbConnection connection, List<Guid> accounts) =>
         accounts.Count == 0

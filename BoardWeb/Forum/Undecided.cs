@@ -90,6 +90,16 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
                 .Take(MaxCounted),
         ];
 
+    /// <summary>The ids of the open reports, at most <see cref="MaxCounted"/>. It checks them as <see cref="ReadHeld"/> does.</summary>
+    public List<Guid> ReadReports(DbConnection connection) =>
+        [
+            .. OldestFirst(Reports, null)
+                .Select(some => $"SELECT r.id FROM report r WHERE {(this with { Reports = some }).IsOpenReport} ORDER BY r.id")
+                .SelectMany(sql => connection.QueryOnce<byte[]>(sql, Viewer.Account))
+                .Select(Ids.Of)
+                .Take(MaxCounted),
+        ];
+
     /// <summary>The number of reported posts, held posts and applicants that the page shows.</summary>
     /// <returns>Also the entries that were checked. Of all posts and topics, only theirs can change the number.</returns>
     public (int Number, List<QueueEntry> Examined) Count(DbConnection connection)

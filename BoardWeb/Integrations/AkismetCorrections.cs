@@ -66,7 +66,7 @@ public sealed class AkismetCorrections(
     private async Task TellAsync(Guid subject, CancellationToken cancel)
     {
         var first = await database.ReadAsync(c => FirstPost.Of(c, subject), cancel);
-        if (await posts.FindAsync(first ?? subject, Viewer.Guest, cancel) is not { IsDeleted: false } post || !MayTell)
+        if (await posts.Uncounted.FindAsync(first ?? subject, Viewer.Guest, cancel) is not { IsDeleted: false } post || !MayTell)
             return;
         if (post.Origin != (writes.Origin ?? (await database.ReadAsync(c => LocalServer.Ask(c, database.Engine), cancel)).ServerId))
             return;

@@ -36,7 +36,7 @@ public sealed class ReportHoldWatch(
             GROUP BY r.post_id HAVING COUNT(*) >= {ReportHolds.Reporters} ORDER BY r.post_id DESC LIMIT {Undecided.MaxCounted}
             """;
         var reported = (await database.ReadAsync(c => c.QueryOnce<byte[]>(sql), cancel)).ConvertAll(Ids.Of);
-        foreach (var post in (await posts.FindAsync(reported, Viewer.Staff, cancel)).Values)
+        foreach (var post in (await posts.Uncounted.FindAsync(reported, Viewer.Staff, cancel)).Values)
             await holds.ConsiderAsync(post);
         _seen = version;
     }

@@ -114,7 +114,7 @@ public sealed class PostReview(
         if (!by.MaySomewhere(Right.Review))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         reason = await policy.ReasonAsync(by, reason, ReviewPolicy.OnBoard(Audience.Members), cancel);
-        return await PlanAsync(id, approve, by, reason, cancel, overrules) switch
+        return (await PlanAsync([id], approve, by, reason, cancel, overrules))[0] switch
         {
             ({ } refusal, _) => refusal,
             (_, null) => await writes.WriteAsync(Write.Nothing),
@@ -125,10 +125,12 @@ public sealed class PostReview(
         };
     }
 
-    /// <summary>As <see cref="DecideAsync"/>, but the caller checks the user, and saves the rows.</summary>
-    /// <returns>The refusal is 404 if no post with this id was held on this node. Rows is null if nothing changes.</returns>
-    internal async Task<(Refusal? Refusal, Func<Func<Guid>, IReadOnlyList<NewRow>>? Rows)> PlanAsync(
-        Guid id,
+    /// <summary>As <see cref="DecideAsync"/> for several ids, which share their queries. The caller checks the user, and saves the
+    /// rows.</summary>
+    /// <returns>One plan for each id. Its refusal is 404 if no post with this id was held on this node. Rows is null if nothing
+    /// changes.</returns>
+    internal async Task<List<(Refusal? Refusal, Func<Func<Guid>, IReadOnlyList<NewRow>>? Rows)>> PlanAsync(
+        List<Guid> ids,
         bool approve,
         ClaimsPrincipal by,
         string? reason,
@@ -136,9 +138,60 @@ public sealed class PostReview(
         bool overrules = false
     )
     {
-        var opening = await database.ReadAsync(c => FirstPost.Of(c, id), cancel) ?? await moving.FollowAsync(by, id, cancel);
-        if (await posts.Uncounted.FindAsync(opening, by, cancel) is not { } post || !by.May(Right.Review, post))
-            return (Refusal.NotFound(T["NoHeldPost"]), null);
+        var found = await PostsAsync(ids, by, cancel);
+        var reviews = await database.ReadAsync(c => ReviewsOf(c, found.Values), cancel);
+        List<(Refusal?, Func<Func<Guid>, IReadOnlyList<NewRow>>?)> plans = [];
+        foreach (var id in ids)
+            if (found.TryGetValue(id, out var post) && by.May(Right.Review, post))
+                plans.Add(await PlanOneAsync(id, post, reviews, approve, by, reason, overrules, cancel));
+            else
+                plans.Add((Refusal.NotFound(T["NoHeldPost"]), null));
+        return plans;
+    }
+
+    /// <summary>The posts that these ids stand for: the first one of a topic, and a moved one in its new place.</summary>
+    private async Task<Dictionary<Guid, PostView>> PostsAsync(List<Guid> ids, ClaimsPrincipal by, CancellationToken cancel)
+    {
+        var openings = await database.ReadAsync(c => FirstPost.Of(c, ids), cancel);
+        var read = await posts.Uncounted.FindCurrentAsync([.. ids.Union(openings)], by, cancel);
+        var places = await topics.FindAsync([.. read.Values.Select(post => post.Topic).Distinct()], by, cancel);
+        var unmerged = places.Where(topic => !topic.IsMergedByEarlierRelease).Select(topic => topic.Id).ToHashSet();
+        var found = read.Values.Where(post => openings.Contains(post.Id)).ToDictionary(post => post.Topic);
+        foreach (var id in ids.Except(found.Keys).ToList())
+            if (read.TryGetValue(id, out var post) && !post.IsDeleted && unmerged.Contains(post.Topic))
+                found[id] = post;
+            else if (await FollowAsync(id, by, cancel) is { } followed)
+                found[id] = followed;
+        return found;
+    }
+
+    /// <summary>The slow way for one id, which also finds moved posts and the originals of duplicates.</summary>
+    private async Task<PostView?> FollowAsync(Guid id, ClaimsPrincipal by, CancellationToken cancel)
+    {
+        var post = await database.ReadAsync(c => FirstPost.Of(c, id), cancel) ?? await moving.FollowAsync(by, id, cancel);
+        return await posts.Uncounted.FindAsync(post, by, cancel);
+    }
+
+    private Reviews ReviewsOf(DbConnection connection, IReadOnlyCollection<PostView> held)
+    {
+        List<Guid> places = [.. held.Select(post => post.Topic).Distinct()];
+        List<Guid> subjects = [.. places.Union(held.Select(post => post.Id))];
+        var history = subjects.Count == 0 ? [] : decisions.History(connection, subjects, DecisionProperty.Review);
+        return new(history.ToLookup(decision => decision.Subject), FirstPost.Of(connection, places));
+    }
+
+    /// <param name="id">That of the request.</param>
+    private async Task<(Refusal? Refusal, Func<Func<Guid>, IReadOnlyList<NewRow>>? Rows)> PlanOneAsync(
+        Guid id,
+        PostView post,
+        Reviews reviews,
+        bool approve,
+        ClaimsPrincipal by,
+        string? reason,
+        bool overrules,
+        CancellationToken cancel
+    )
+    {
         var author = Identity.AccountOf(by)!.Value;
         if (post.Approval is { IsDisputed: true } && id != post.Topic)
         {
@@ -148,7 +201,7 @@ public sealed class PostReview(
             var family = (await database.ReadAsync(c => PostFamilies.Of(c, [post.Id]), cancel))[post.Id];
             return (null, next => family.EndOfDispute(next, author, reason ?? ""));
         }
-        var (subject, before) = await database.ReadAsync(c => Find(c, id, post), cancel);
+        var (subject, before) = reviews.Find(id, post);
         if (before is null or { Value: Approval.Disputed } || new Approval(before.Id, before.Value, "").IsForModerators)
             return (Refusal.NotFound(T["NoHeldPost"]), null);
         var value = approve ? Approval.Approved : Approval.Rejected;
@@ -162,9 +215,7 @@ public sealed class PostReview(
         var limit = await restrictions.OfAsync(subject, DecisionProperty.Review, value, cancel);
         var to = approve ? await recipientFinder.OfPostAsync(post.Topic, post.AuthorId, post.Body, post.RepliesTo?.Post, cancel) : null;
         // It was public before, so its approval tells nobody again.
-        var wasReported = (await decisions.HistoryAsync(subject, DecisionProperty.Review, cancel)).Exists(d =>
-            d.Value == Approval.OfReports
-        );
+        var wasReported = reviews.History[subject].Any(d => d.Value == Approval.OfReports);
         var closing = wasReported ? await reports.PlanClosingAsync(post.Id, by) : null;
         return (null, next =>
         {
@@ -186,14 +237,19 @@ public sealed class PostReview(
         });
     }
 
-    /// <summary>The id to decide on, and the latest decision.</summary>
-    /// <param name="id">That of the request.</param>
-    private (Guid Subject, Decision? Before) Find(DbConnection connection, Guid id, PostView post)
+    /// <param name="History">The reviews of some posts and of their topics by subject, oldest first.</param>
+    /// <param name="Openings">The first posts of these topics.</param>
+    private sealed record Reviews(ILookup<Guid, Decision> History, HashSet<Guid> Openings)
     {
-        var ofTopic = decisions.Of(connection, post.Topic)[DecisionProperty.Review];
-        if (id == post.Topic || (ofTopic is not null && post.State.Move is null && FirstPost.Of(connection, post.Topic) == post.Id))
-            return (post.Topic, ofTopic);
-        var own = decisions.Of(connection, post.Id)[DecisionProperty.Review];
-        return (post.Id, post.State.ReviewInPlaceOf(own?.Value) ?? own);
+        /// <summary>The id to decide on, and the latest decision.</summary>
+        /// <param name="id">That of the request.</param>
+        public (Guid Subject, Decision? Before) Find(Guid id, PostView post)
+        {
+            var ofTopic = History[post.Topic].LastOrDefault();
+            if (id == post.Topic || (ofTopic is not null && post.State.Move is null && Openings.Contains(post.Id)))
+                return (post.Topic, ofTopic);
+            var own = History[post.Id].LastOrDefault();
+            return (post.Id, post.State.ReviewInPlaceOf(own?.Value) ?? own);
+        }
     }
 }

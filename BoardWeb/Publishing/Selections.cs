@@ -149,9 +149,9 @@ public sealed class Selections(
         CancellationToken cancel
     )
     {
-        foreach (var id in ids)
+        var plans = await review.PlanAsync(ids, selection.Action == SelectionAction.Approve, user, selection.Reason, cancel);
+        foreach (var (id, (refusal, rows)) in ids.Zip(plans))
         {
-            var (refusal, rows) = await review.PlanAsync(id, selection.Action == SelectionAction.Approve, user, selection.Reason, cancel);
             if (refusal is not null)
                 return refusal.Status == StatusCodes.Status404NotFound ? Refusal.Invalid("ids", T["Selection.NotHeld", id]) : refusal;
             if (rows is not null)

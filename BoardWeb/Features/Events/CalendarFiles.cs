@@ -56,7 +56,11 @@ internal static partial class CalendarFiles
     public static async Task<IResult> OfReaderAsync(ClaimsPrincipal? reader, bool onlyOwn, HttpContext context)
     {
         var services = context.RequestServices;
-        var filter = new EventFilter(services.GetRequiredService<TimeProvider>().GetUtcNow() - Kept, onlyOwn, MaxEvents) { Ahead = Ahead };
+        var filter = new EventFilter(services.GetRequiredService<TimeProvider>().GetUtcNow() - Kept, onlyOwn, MaxEvents)
+        {
+            Ahead = Ahead,
+            Counts = false,
+        };
         var found = reader is null
             ? []
             : (await services.GetRequiredService<EventReader>().PageAsync(reader, filter, context.RequestAborted)).Items;
@@ -76,7 +80,7 @@ internal static partial class CalendarFiles
     )
     {
         var post = await moved.FindMovedAsync(id, context.RequestAborted) ?? id;
-        if ((await events.FindAsync(post, context.User, context.RequestAborted))?.On(date) is not { } found)
+        if ((await events.FindAsync(post, context.User, context.RequestAborted, counts: false))?.On(date) is not { } found)
             return Results.NotFound();
         var (plan, now) = (found.Event.Plan, time.GetUtcNow());
         var dates = date is null ? plan.DatesSince(now - Kept).TakeWhile(each => each.StartsAt <= found.Date.StartsAt + Ahead) : [];

@@ -155,7 +155,7 @@ internal sealed class EventNotices(
     private async Task<bool> NotifyAsync(StoredEvent stored, DateTimeOffset now, Guid? eraser, CancellationToken cancel)
     {
         if (
-            await posts.FindAsync(stored.Post, Viewer.Staff, cancel)
+            await posts.Uncounted.FindAsync(stored.Post, Viewer.Staff, cancel)
                 is not { IsHeld: false, IsErased: false, State.Deleted: not { IsMoveAway: true } } post
             || await topics.FindAsync([post.Topic], Viewer.Staff, cancel) is not [var topic]
         )

@@ -43,6 +43,9 @@ public sealed record EventFilter(DateTimeOffset Since, bool OnlyOwn, int Limit, 
 
     /// <summary>How far the dates of a series are listed, from now or from its start.</summary>
     public TimeSpan Ahead { get; init; } = ListedAhead;
+
+    /// <summary>If false, the numbers of answers are left out.</summary>
+    public bool Counts { get; init; } = true;
 }
 
 /// <summary>Reads events for one reader.</summary>
@@ -90,7 +93,7 @@ public sealed class EventReader(
             .ToList();
         var ids = all.Select(each => each.Post).Distinct().Take(MaxPosts).ToHashSet();
         var found = all.Take(filter.Limit).TakeWhile(each => ids.Contains(each.Post)).ToList();
-        var read = await posts.FindAsync(ids, user, cancel);
+        var read = await (filter.Counts ? posts : posts.Uncounted).FindAsync(ids, user, cancel);
         var places = await topics.FindAsync([.. found.Select(each => each.Topic).Distinct()], user, cancel);
         var items =
             from each in found

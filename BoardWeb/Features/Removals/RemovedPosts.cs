@@ -14,6 +14,7 @@ public sealed class RemovedPosts(BoardSearch search, TopicReader topics, TopicAc
             SearchScope.WrittenBy(account) with
             {
                 WithRemoved = true,
+                Counts = true,
             },
             before,
             limit,

@@ -88,12 +88,21 @@ public sealed class MoreReaders(
             : null;
     }
 
-    /// <summary>For an approval. After a rejection it is a restoration.</summary>
-    /// <param name="subject">The topic, or one of its posts.</param>
-    public async Task<Refusal?> OfApprovalAsync(Viewer actor, Guid subject, Guid topic, CancellationToken cancel)
+    /// <summary>For approvals. One after a rejection is a restoration, and only those have an answer.</summary>
+    /// <param name="places">The topic of each subject, which is that topic or one of its posts.</param>
+    public async Task<List<Refusal?>> OfApprovalsAsync(Viewer actor, Dictionary<Guid, Guid> places, CancellationToken cancel)
     {
-        if (await decisions.HistoryAsync(subject, DecisionProperty.Review, cancel) is not [.., { Value: Approval.Rejected } rejection])
-            return null;
+        var reviews = await database.ReadAsync(c => decisions.History(c, places.Keys, DecisionProperty.Review), cancel);
+        List<Refusal?> answers = [];
+        foreach (var latest in reviews.GroupBy(review => review.Subject).Select(ofSubject => ofSubject.Last()))
+            if (latest.Value == Approval.Rejected)
+                answers.Add(await OfRejectedAsync(actor, latest, places[latest.Subject], cancel));
+        return answers;
+    }
+
+    private async Task<Refusal?> OfRejectedAsync(Viewer actor, Decision rejection, Guid topic, CancellationToken cancel)
+    {
+        var subject = rejection.Subject;
         // A rejected post cannot be edited, but a rejected topic can get a new title.
         var whole = subject == topic ? await topics.FindAsync(topic, Viewer.Staff, cancel) : null;
         if (!actor.May(Right.AddReaders))

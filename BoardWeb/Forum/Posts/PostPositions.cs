@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Forum.Posts;
@@ -81,7 +80,7 @@ public sealed class PostPositionReader(
 
     private async Task<Counted> CountAsync(Guid topic)
     {
-        var (state, end) = (versions.Of(topic, CoreTables.Topic), Uuid7.LowestAt(time.GetUtcNow() - (2 * TopicDirectory.LateAfter)));
+        var (state, end) = (directory.NumbersVersionOf(topic), Uuid7.LowestAt(time.GetUtcNow() - (2 * TopicDirectory.LateAfter)));
         var before = _known.Last(topic) is { } last && last.State == state && last.End <= end ? last : new(new([]), ValidId.First, state);
         var posts = before.Posts?.With(before.End, await ReadAsync(topic, before.End), dates.Any ? id => dates.PlaceOf(id, topic) : null);
         return new(posts?.Count > MaxPosts ? null : posts, end, state);

@@ -97,6 +97,14 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDat
             return [.. _posts.Where(p => authors.Contains(p.Author)).Select(p => p.Id).Union(published)];
     }
 
+    /// <summary>The topics in which these accounts have written since they signed up. For new accounts, it checks few posts.</summary>
+    internal List<Guid> TopicsOf(IReadOnlySet<Guid> authors)
+    {
+        var earliest = authors.Min();
+        lock (_gate)
+            return [.. _posts.TakeWhile(p => p.Id > earliest).Where(p => authors.Contains(p.Author)).Select(p => p.Topic)];
+    }
+
     /// <summary>Reads these posts, and their later duplicates.</summary>
     internal async Task<List<PostEntry>> ReadAsync(List<Guid> posts, CancellationToken cancel)
     {

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
@@ -62,13 +63,16 @@ public sealed class TopicDirectory(
     /// <summary>Counts the resets that no new <see cref="RowsVersion"/> announces, as after a jump of the clock.</summary>
     internal long Jumps => Interlocked.Read(ref _jumps);
 
-    /// <summary>When the topic, one of its posts or a name last changed, by <see cref="Versions"/>. An account can arrive after its posts,
-    /// or take the name of a later one.</summary>
+    /// <summary>When the topic, one of its posts or a name last changed, by <see cref="Versions"/>.</summary>
     public long VersionOf(Guid topic) => Math.Max(StateVersionOf(topic), feed.Versions.Of(topic, CoreTables.Post));
 
     /// <summary>As <see cref="VersionOf"/>, but edits and posts that arrive in time do not count.</summary>
     public long StateVersionOf(Guid topic) =>
-        Math.Max(feed.Versions.Of(topic, CoreTables.Topic, CoreTables.Decision), feed.Versions.Of(CoreTables.Account));
+        Math.Max(feed.Versions.Of(topic, CoreTables.Topic, CoreTables.Decision), NameChanges.VersionIn(feed.Versions));
+
+    /// <summary>When a post that was older than <see cref="LateAfter"/> last arrived in the topic or got a review. Deleted posts keep
+    /// their numbers, so nothing else changes the numbers of earlier posts.</summary>
+    public long NumbersVersionOf(Guid topic) => feed.Versions.Of(NumbersOf(topic), CoreTables.Post);
 
     /// <summary>When any channel, topic or post last changed, as of the feed's last step. Reactions and votes do not count.</summary>
     public long VersionOfAll =>
@@ -145,6 +149,9 @@ public sealed class TopicDirectory(
         var (reviewed, late) = (PostsOf(rows[CoreTables.Decision]), PostsOf(rows[CoreTables.Post].Where(c => c.Id < inTime)));
         var topics = posts.ToLookup(post => post.Topic);
         changed.UnionWith(topics.Where(t => !Known.IsListed(t.Key) || t.Any(p => !p.IsLive || reviewed.Contains(p.Id))).Select(t => t.Key));
+        // An account can arrive after its first posts.
+        if (rows.Contains(CoreTables.Account))
+            changed.UnionWith(Posts.TopicsOf(rows[CoreTables.Account].Select(c => c.Id).ToHashSet()));
         // First, so that no list shows a post to those for whom its topic was closed before.
         await ReadAsync(changed);
         reported.ForEach(topic => feed.Versions.Add(CoreTables.Participant, topic));
@@ -163,6 +170,8 @@ public sealed class TopicDirectory(
             // ModerationCount watches only the topic for such changes to the posts that it has checked.
             if (topic.Any(p => late.Contains(p.Id) || p is { IsLive: true, IsPublic: false }))
                 feed.Versions.Add(CoreTables.Topic, topic.Key);
+            if (topic.Any(p => late.Contains(p.Id) || (reviewed.Contains(p.Id) && p.Id < inTime)))
+                feed.Versions.Add(CoreTables.Post, NumbersOf(topic.Key));
             feed.Versions.Add(CoreTables.Post, topic.Key, Known.ChannelOf(topic.Key));
         }
         if (written.Count > 0)
@@ -185,6 +194,9 @@ public sealed class TopicDirectory(
         }
         Known.SetChannels(await database.ReadAsync(_entries.ReadChannels, cancel));
     }
+
+    /// <summary>The subject of <see cref="NumbersVersionOf"/>.</summary>
+    private static string NumbersOf(Guid topic) => $"numbers of {topic:N}";
 
     private void BeginRenewal(bool isJump)
     {

@@ -68,7 +68,7 @@ public sealed class ChannelMbox(TopicDirectory directory, TopicReader topics, Po
         Guid? first = null;
         for (Guid? after = Guid.Empty; after is { } last; )
         {
-            var page = await ExportRetry.ReadAsync(() => posts.AfterAsync(topic.Id, last, PostsAtOnce, viewer, cancel), cancel);
+            var page = await ExportRetry.ReadAsync(() => posts.Uncounted.AfterAsync(topic.Id, last, PostsAtOnce, viewer, cancel), cancel);
             foreach (var post in page.Where(p => !p.IsHeld))
             {
                 first ??= post.Id;

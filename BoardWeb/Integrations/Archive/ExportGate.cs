@@ -45,7 +45,7 @@ public sealed class ExportGate(BoardDatabase database, PostReader posts, Decisio
         if (owner is not { } reader || table.Place == Place.Owner)
             return rows;
         var decided = await database.ReadAsync(c => decisions.Of(c, ids), cancel);
-        var (stored, shown) = (await posts.UncheckedAsync(ids, cancel), await posts.FindAsync(ids, reader, cancel));
+        var (stored, shown) = (await posts.Uncounted.UncheckedAsync(ids, cancel), await posts.Uncounted.FindAsync(ids, reader, cancel));
         var edits =
             table == CoreTables.PostRevision ? await database.ReadAsync(c => PostEdits.Of(c, [.. ids], readsParents: true), cancel) : null;
         return rows.FindAll(row =>

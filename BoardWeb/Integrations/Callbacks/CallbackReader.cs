@@ -108,7 +108,7 @@ public sealed class CallbackReader(
             if (await levels.OfAsync(account.Id, decided.Topic, cancel) == NotificationLevel.Mute)
                 unseen.Remove(decided);
         var viewer = Viewer.Of(reader) with { OnlyPublished = true };
-        var written = await posts.FindAsync([.. unseen.Select(n => PostOf(n)!.Value).Distinct()], viewer, cancel);
+        var written = await posts.Uncounted.FindAsync([.. unseen.Select(n => PostOf(n)!.Value).Distinct()], viewer, cancel);
         // What an old release has approved keeps its own date, so that the upgrade sends no old post.
         var upgrade = unseen.Exists(n => n.Unseen.Any(post => post.Approval is not null)) ? await log.UpgradeAsync(cancel) : Guid.Empty;
         var calls =
@@ -172,11 +172,11 @@ public sealed class CallbackReader(
         var isFirst = (await topics.OpeningAsync(call.Topic, cancel))?.Post == call.Post;
         if (
             await topics.FindAsync(call.Topic, member, cancel) is not { } topic
-            || await posts.FindAsync(call.Post, member, cancel) is not { IsDeleted: false } post
+            || await posts.Uncounted.FindAsync(call.Post, member, cancel) is not { IsDeleted: false } post
         )
             return new(call.Topic, call.Post, null, isFirst, T["Callback.OnlyOnBoard"], T["Callback.ForModerators"], "", source.Address);
         var channel = await followed.ChannelAsync(topic.Channel, member, cancel);
-        var all = call.Posts.Count > 1 ? await posts.FindAsync(call.Posts, member, cancel) : null;
+        var all = call.Posts.Count > 1 ? await posts.Uncounted.FindAsync(call.Posts, member, cancel) : null;
         List<(string Author, string Text)> bundled =
         [
             .. from id in call.Posts

@@ -129,7 +129,7 @@ public sealed class MailPosting(
                 ?? InboxAnswers.Return(mail, OutcomeOf(refusal), refusal.Reason, forLater, faults);
         }
         var (post, topic) = (result.Posted.Post, result.Posted.Topic);
-        var isHeld = (await posts.UncheckedAsync([post], cancel)).GetValueOrDefault(post) is { IsHeld: true };
+        var isHeld = (await posts.Uncounted.UncheckedAsync([post], cancel)).GetValueOrDefault(post) is { IsHeld: true };
         return new(isHeld ? MailResult.Held : MailResult.Posted)
         {
             Topic = topic,

@@ -34,5 +34,5 @@ public sealed class ReplyPlaces(PostReader posts, TopicReader topics, ExpectedRe
 
     /// <summary>Only the first way finds the original of a duplicate.</summary>
     private async Task<PostView?> PostAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
-        await posts.FindAsync(id, user, cancel) ?? (await posts.UncheckedAsync([id], cancel)).GetValueOrDefault(id);
+        await posts.Uncounted.FindAsync(id, user, cancel) ?? (await posts.Uncounted.UncheckedAsync([id], cancel)).GetValueOrDefault(id);
 }

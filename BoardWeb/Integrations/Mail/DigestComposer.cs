@@ -55,7 +55,7 @@ public sealed class DigestComposer(
         if (items.Count == 0)
             return null;
         var listed = items.Take(MaxItems).ToList();
-        var written = await posts.FindAsync(
+        var written = await posts.Uncounted.FindAsync(
             [.. listed.Select(i => i.Post).Distinct()],
             Viewer.Of(reader) with
             {

@@ -17,7 +17,7 @@ public sealed class OpenDigests : IProjection
     public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
         Add(changes.Where(c => Tables.Contains(c.Table)).Select(c => c.IdIn("account_id")));
-        return changes.Any(c => c.Table == CoreTables.ImportNote) ? ResetAsync(cancel) : Task.CompletedTask;
+        return changes.Any(c => c.IsImport) ? ResetAsync(cancel) : Task.CompletedTask;
     }
 
     public Task ResetAsync(CancellationToken cancel)

@@ -32,8 +32,9 @@ public sealed class WeeklySummary(BoardDatabase database, BestTopics best, PostR
         var items = new List<LetterItem>();
         foreach (var (topic, count) in await best.SinceAsync(Uuid7.LowestAt(now - Week), viewer, MaxTopics, cancel))
         {
+            var earliest = await posts.Uncounted.AfterAsync(topic.Id, null, 1, viewer, cancel);
             // The first post of somebody else can have become the first one that is left.
-            var first = (await posts.AfterAsync(topic.Id, null, 1, viewer, cancel)).Find(p => !p.IsDeleted && p.AuthorId == topic.AuthorId);
+            var first = earliest.Find(p => !p.IsDeleted && p.AuthorId == topic.AuthorId);
             var byline = T.Count("Summary.Byline", count, first?.Editor is null ? topic.Author : first.Byline);
             var excerpt = first is null ? "" : WholePost.ExcerptOf(first, now);
             items.Add(new(UserText.OneLine(topic.Title), topic.Address, excerpt.Length > 0 ? $"{byline}: {excerpt}" : byline, null));

@@ -1,9 +1,8 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum;
-using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Moderation.People;
-using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Messages;
 using Connect.Node.Database;
 
@@ -22,8 +21,8 @@ public interface IOpenWork
 
 /// <summary>Finds what needs an administrator.</summary>
 public sealed class OpenWork(
-    Reports reports,
-    PostReview review,
+    BoardDatabase database,
+    ModerationBacklog backlog,
     ModeratorMessages messages,
     MemberDirectory members,
     IEnumerable<IOpenWork> features,
@@ -37,8 +36,9 @@ public sealed class OpenWork(
     {
         var waiting = new MemberFilter(Standing: Standing.Applicant);
         var applicants = (await members.CurrentAsync(cancel)).Find(waiting, time.GetUtcNow(), null, MaxCounted);
-        var reported = (await reports.OpenAsync(user, cancel)).ConvertAll(report => report.Id);
-        var held = (await review.ListAsync(user, cancel)).ConvertAll(post => post.Post.Id);
+        var queue = await backlog.CurrentAsync(user, cancel);
+        var reported = await database.ReadAsync(queue.ReadReports, cancel);
+        var held = (await database.ReadAsync(c => queue.ReadHeld(c), cancel)).ConvertAll(row => Ids.Of(row.Post));
         var unread = (await messages.UnreadAsync(user, cancel)).Count;
         List<OpenItem> all = [];
         Add(reported, T.Count("Overview.Reports", reported.Count), "/moderation");

@@ -30,6 +30,11 @@ public sealed class FileSpace(BoardDatabase database, TimeProvider time)
     /// <summary>The length of the lists of people and of files.</summary>
     public const int Listed = 20;
 
+    /// <summary>The number of files that one query adds up. It must end within the deadline of a page.</summary>
+    private const int SummedAtOnce = 2000;
+
+    private const string InRange = "f.id > @after AND f.id <= @last";
+
     private const string Bytes = "CAST(COALESCE(SUM(f.size + f.shown_size), 0) AS SIGNED)";
 
     private const string IsOpen = "NOT EXISTS (SELECT 1 FROM content_place m WHERE m.content_id = u.content_id)";
@@ -60,39 +65,36 @@ public sealed class FileSpace(BoardDatabase database, TimeProvider time)
         return database.ReadAsync(c => c.QuerySingle<(long Today, long Total, long Open)>(sql, values), cancel);
     }
 
-    public Task<List<SpaceOfType>> ByTypeAsync(CancellationToken cancel)
+    public async Task<List<SpaceOfType>> ByTypeAsync(CancellationToken cancel)
     {
         var isInBucket = $"EXISTS (SELECT 1 FROM {ContentPlaces.InBucket} AND m.content_id = f.content_id)";
         var sql = $"""
             SELECT s.type, s.in_bucket, COUNT(*) AS files, CAST(SUM(s.bytes) AS SIGNED) AS bytes FROM (
-              SELECT f.type, CAST({isInBucket} AS SIGNED) AS in_bucket, f.size + f.shown_size AS bytes FROM file f WHERE {IsKept}
+              SELECT f.type, CAST({isInBucket} AS SIGNED) AS in_bucket, f.size + f.shown_size AS bytes
+              FROM file f FORCE INDEX (PRIMARY) WHERE {InRange} AND {IsKept}
             ) s GROUP BY s.type, s.in_bucket
             """;
-        return database.ReadAsync(
-            c =>
-                c.Query<(string Type, long InBucket, long Files, long Bytes)>(sql)
-                    .Select(row => new SpaceOfType(row.Type, row.InBucket == 1, new(row.Files, row.Bytes)))
-                    .ToList(),
-            cancel
-        );
+        var rows = await InRangesAsync<(string Type, long InBucket, long Files, long Bytes)>(sql, cancel);
+        var groups = rows.GroupBy(row => (row.Type, row.InBucket), row => new SpaceUse(row.Files, row.Bytes));
+        return [.. groups.Select(same => new SpaceOfType(same.Key.Type, same.Key.InBucket == 1, SpaceUse.Sum(same)))];
     }
 
     /// <summary>The people who use the most, without their unsent files and those in conversations.</summary>
-    public Task<List<SpaceOfPerson>> ByPersonAsync(CancellationToken cancel)
+    public async Task<List<SpaceOfPerson>> ByPersonAsync(CancellationToken cancel)
     {
         var sql = $"""
-            SELECT s.author_id, {NameQueries.Shown("a")} AS author, s.files, s.bytes FROM (
-              SELECT f.author_id, COUNT(*) AS files, {Bytes} AS bytes FROM file f WHERE {IsKept} AND NOT {FileReader.MayBePrivate}
-              GROUP BY f.author_id ORDER BY bytes DESC, f.author_id LIMIT {Listed}
-            ) s LEFT JOIN account a ON a.id = s.author_id ORDER BY s.bytes DESC, s.author_id
+            SELECT f.author_id, COUNT(*) AS files, {Bytes} AS bytes FROM file f FORCE INDEX (PRIMARY)
+            WHERE {InRange} AND {IsKept} AND NOT {FileReader.MayBePrivate} GROUP BY f.author_id
             """;
-        return database.ReadAsync(
-            c =>
-                c.Query<(byte[] Id, string? Name, long Files, long Bytes)>(sql)
-                    .Select(r => new SpaceOfPerson(Ids.Of(r.Id), AccountName.DisplayName(r.Name, Ids.Of(r.Id)), new(r.Files, r.Bytes)))
-                    .ToList(),
-            cancel
-        );
+        var most = (await InRangesAsync<(byte[] Author, long Files, long Bytes)>(sql, cancel))
+            .GroupBy(row => Ids.Of(row.Author), row => new SpaceUse(row.Files, row.Bytes))
+            .Select(theirs => (Id: theirs.Key, Use: SpaceUse.Sum(theirs)))
+            .OrderByDescending(person => person.Use.Bytes)
+            .ThenBy(person => person.Id)
+            .Take(Listed)
+            .ToList();
+        var names = await database.ReadAsync(c => NameQueries.Of(c, most.ConvertAll(person => person.Id)), cancel);
+        return most.ConvertAll(p => new SpaceOfPerson(p.Id, AccountName.DisplayName(names.GetValueOrDefault(p.Id), p.Id), p.Use));
     }
 
     /// <summary>The uploads that were neither finished nor have expired, with the size that they would have.</summary>
@@ -113,6 +115,21 @@ public sealed class FileSpace(BoardDatabase database, TimeProvider time)
     /// <summary>Null unless <see cref="LargestAsync"/> could list a file with this content.</summary>
     public Task<LargeFile?> FindAsync(Guid content, CancellationToken cancel) =>
         database.ReadAsync(c => Largest(c, "f.content_id = @id", content).FirstOrDefault(), cancel);
+
+    /// <summary>The rows of a query for each <see cref="InRange"/> of all files.</summary>
+    private async Task<List<T>> InRangesAsync<T>(string sql, CancellationToken cancel)
+    {
+        var end = $"SELECT id FROM file WHERE id > @after ORDER BY id LIMIT 1 OFFSET {SummedAtOnce - 1}";
+        List<T> rows = [];
+        for (var after = Ids.Bytes(Guid.Empty); after is not null; )
+        {
+            var last = await database.ReadAsync(c => c.QueryFirstOrDefault<byte[]>(end, new { after }), cancel);
+            var range = new { after, last = last ?? Ids.Bytes(Guid.AllBitsSet) };
+            rows.AddRange(await database.ReadAsync(c => c.Query<T>(sql, range), cancel));
+            after = last;
+        }
+        return rows;
+    }
 
     private static List<LargeFile> Largest(DbConnection connection, string which, Guid id)
     {

@@ -81,6 +81,7 @@ public sealed class RowReaders(
             decided.TryAdd(row.IdIn("subject_id"), []);
             decided[row.IdIn("subject_id")][(string)row["property"]!] = (string)row["value"]!;
         }
+        List<Guid> approved = [];
         foreach (var (subject, values) in decided.ExceptBy(rows.Select(row => row.Id), of => of.Key))
         {
             if (values.TryGetValue(DecisionProperty.PostsMoved, out var moved))
@@ -90,7 +91,7 @@ public sealed class RowReaders(
             if (shows || values.ContainsKey(DecisionProperty.Channel) || values.ContainsKey(DecisionProperty.TopicAudience))
                 yield return await OfTopicOrFileAsync(actor, subject, values);
             if (values.GetValueOrDefault(DecisionProperty.Review) is Approval.Approved)
-                yield return await readers.OfApprovalAsync(actor, subject, (await PlacesAsync([subject]))[subject], default);
+                approved.Add(subject);
             if (values.Keys.Any(IsAboutReaders))
                 yield return await OfChannelAsync(subject, values);
             if (groups.Known.Find(subject) is { } group)
@@ -107,6 +108,9 @@ public sealed class RowReaders(
                 yield return await readers.OfReturningAsync(topic, [gone], default, place?.Removal is null ? null : place);
             }
         }
+        if (approved.Count > 0)
+            foreach (var answer in await readers.OfApprovalsAsync(actor, await PlacesAsync(approved), default))
+                yield return answer;
         var restored = await posts.Uncounted.UncheckedAsync([.. rows.Where(IsRestoration).Select(row => row.IdIn("post_id"))], default);
         foreach (var ofTopic in restored.Values.Where(post => post.State.Deleted is { Other: null }).GroupBy(post => post.Topic))
             yield return await readers.OfRestoredAsync(actor, [.. ofTopic], Shows(decided.GetValueOrDefault(ofTopic.Key)), default);

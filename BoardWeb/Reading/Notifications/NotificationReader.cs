@@ -66,7 +66,7 @@ public sealed class NotificationReader(
     private readonly Cache<PageKey, KnownPage> _pages = new(MaxBytes, versions, (key, known) =>
         Math.Max(
             known.Sources is null ? long.MaxValue : scopes.VersionOf(key.Viewer, known.Sources),
-            Math.Max(versions.Of(key.Viewer.Account!.Value, CoreTables.ReadMark), versions.Of(CoreTables.Account))
+            Math.Max(versions.Of(key.Viewer.Account!.Value, CoreTables.ReadMark), NameChanges.VersionIn(versions))
         )
     )
     {
@@ -372,11 +372,10 @@ public sealed class NotificationReader(
             .ToList();
         var page = found.Take(limit).Where(f => f.Shown).ToList();
         var counted = page.Select(f => f.News).OfType<NewestPost>().ToList();
-        // Staff notes are news for moderators, although they are never unread.
-        var counts =
-            scope.Viewer.May(Right.ReadStaffNotes) && counted.Count > 0
-                ? await database.ReadAsync(c => CountWithNotes(c, sql, counted), cancel)
-                : await unread.OfNewsAsync(scope.Viewer.Account!.Value, counted, cancel);
+        var counts = await unread.OfNewsAsync(scope.Viewer.Account!.Value, counted.Where(n => !n.MayHaveNotes), cancel);
+        if (counted.FindAll(n => n.MayHaveNotes) is [_, ..] noted)
+            foreach (var (topic, count) in await database.ReadAsync(c => CountWithNotes(c, sql, noted), cancel))
+                counts[topic] = count;
         return (
             page.ConvertAll(WithCount),
             found.Count > limit ? found[limit - 1].Id : null,

@@ -20,6 +20,9 @@ internal sealed record NewestPost(PostEntry Post, Guid Mark, Guid MovedMark, Lis
     public Guid Topic => Post.Topic;
 
     public bool IsSeen => Unseen.Count == 0;
+
+    /// <summary>Notes for staff can be among the reader's new posts. They are news, although they are never unread.</summary>
+    public bool MayHaveNotes { get; init; }
 }
 
 /// <summary>Finds the followed topics whose newest post by another user is unread, or that have late ones. Replies and mentions do not
@@ -30,6 +33,7 @@ public sealed class TopicNews(
     ChangeFeed feed,
     TopicDirectory directory,
     TopicRenewal renewal,
+    NotedTopics noted,
     ReaderTopics reader,
     RowDates dates
 )
@@ -81,7 +85,10 @@ public sealed class TopicNews(
                 each.Topic.State.MovedMark,
                 each.Posts.FindAll(post => ReaderTopic.HasPassed(post, each.Topic.Mark, each.Topic.State.MovedMark, dates)),
                 plain.FindAll(post => !scope.Seen.CoversNewsOf(post, dates))
-            ),
+            )
+            {
+                MayHaveNotes = MayHaveNotes(scope.Viewer, each.Topic),
+            },
         ];
 
         static IEnumerable<PostEntry> LatestOf(List<PostEntry> posts) => posts.OrderByDescending(p => p.Published).Take(Unread.MaxCounted);
@@ -117,11 +124,11 @@ public sealed class TopicNews(
     )
     {
         var (me, found, searched) = (scope.Viewer.Account!.Value, new Dictionary<Guid, PostEntry>(), new Dictionary<Guid, Followed>());
-        // The directory knows only the latest public post, and moderators are also told of staff notes.
-        var usesDirectory = renewal.IsDone && !scope.Viewer.ModeratesAny;
+        var usesDirectory = renewal.IsDone;
         foreach (var topic in followed)
         {
-            if (!usesDirectory)
+            // The directory knows only the latest public post.
+            if (!usesDirectory || MayHaveNotes(scope.Viewer, topic))
                 searched[topic.Id] = topic;
             else if (topic.Entry is not { HeldFor: null, IsEmpty: false, Latest: { } latest } entry || latest <= topic.Mark)
                 continue;
@@ -147,6 +154,10 @@ public sealed class TopicNews(
                 };
         }
     }
+
+    /// <summary>The review of a held topic can make all its posts notes.</summary>
+    private bool MayHaveNotes(Viewer viewer, Followed topic) =>
+        viewer.May(Right.ReadStaffNotes) && (topic.Entry is { HeldFor: not null } || noted.MayHaveAfter(topic.Id, topic.Mark));
 
     /// <summary>The unread posts that were approved, or that a mark of the topic or of the notifications has passed.</summary>
     private List<PostEntry> LateIn(Followed topic, NotificationScope scope, bool isForMail)

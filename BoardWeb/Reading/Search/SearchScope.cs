@@ -32,6 +32,9 @@ public sealed record SearchScope(
     /// <summary>Moderators also find posts that were removed with all posts of their author.</summary>
     public bool WithRemoved { get; init; }
 
+    /// <summary>The posts get their numbers of votes, reactions and answers. Only the API shows these.</summary>
+    public bool Counts { get; init; }
+
     /// <summary>The wanted words must be in the title, so only first posts match.</summary>
     internal bool InTitles { get; init; }
 
