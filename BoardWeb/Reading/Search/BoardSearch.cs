@@ -204,7 +204,8 @@ public sealed class BoardSearch(
     /// <summary>Those of these matches that the reader can still read, in the same order and without excerpts.</summary>
     internal async Task<List<SearchHit>> HitsAsync(SearchScope gated, List<Guid> found, CancellationToken cancel)
     {
-        var (read, hits) = (await posts.FindCurrentAsync(found, gated.Gate!.Viewer, cancel), new List<SearchHit>());
+        var read = await (gated.Counts ? posts : posts.Uncounted).FindCurrentAsync(found, gated.Gate!.Viewer, cancel);
+        var hits = new List<SearchHit>();
         await gated.ConfirmAsync(read.Values.Select(post => post.Topic), cancel);
         foreach (var id in found)
             if (read.GetValueOrDefault(id) is { IsDeleted: false } post && gated.TopicOf(post.Topic) is { } topic)
