@@ -10,7 +10,8 @@ namespace Connect.Importers.Transfer;
 /// Calls the board's API for exports and imports. If a node is busy or unavailable, requests are repeated for a while. With a load balancer
 /// they then reach another node.
 /// </summary>
-internal sealed class BoardClient(string url, string token) : IDisposable
+/// <param name="token">Null asks as a guest, who gets redirects instead of following them.</param>
+internal sealed class BoardClient(string url, string? token) : IDisposable
 {
     /// <summary>The deadline for the start of a response. 30 s.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
@@ -25,6 +26,7 @@ internal sealed class BoardClient(string url, string token) : IDisposable
         new SocketsHttpHandler
         {
             UseProxy = false,
+            AllowAutoRedirect = token is not null,
             ConnectTimeout = TimeSpan.FromSeconds(5),
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
         }.WrapSocketErrors()
@@ -102,6 +104,21 @@ internal sealed class BoardClient(string url, string token) : IDisposable
                 using var request = Request(method, path);
                 var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit);
                 await CheckAsync(answer, path, limit);
+                return answer;
+            },
+            cancel
+        );
+
+    /// <summary>As <see cref="OpenAsync"/>, but it also returns refusals, unless the board is only busy.</summary>
+    public Task<HttpResponseMessage> AskAsync(HttpMethod method, string path, CancellationToken cancel) =>
+        AgainAsync(
+            path,
+            async limit =>
+            {
+                using var request = Request(method, path);
+                var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit);
+                if (IsBusy(answer.StatusCode))
+                    await CheckAsync(answer, path, limit);
                 return answer;
             },
             cancel
@@ -211,7 +228,7 @@ internal sealed class BoardClient(string url, string token) : IDisposable
     private HttpRequestMessage Request(HttpMethod method, string path)
     {
         var request = new HttpRequestMessage(method, url.TrimEnd('/') + path);
-        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        request.Headers.Authorization = token is null ? null : new AuthenticationHeaderValue("Bearer", token);
         return request;
     }
 
@@ -222,18 +239,19 @@ internal sealed class BoardClient(string url, string token) : IDisposable
         var problem = Detail(await answer.Content.ReadAsStringAsync(cancel));
         var (status, after) = (answer.StatusCode, answer.Headers.RetryAfter?.Delta ?? TimeSpan.FromSeconds(1));
         answer.Dispose();
-        if (
-            status
-            is HttpStatusCode.TooManyRequests
-                or HttpStatusCode.ServiceUnavailable
-                or HttpStatusCode.BadGateway
-                or HttpStatusCode.GatewayTimeout
-        )
+        if (IsBusy(status))
             throw new BusyException(problem, after < TimeSpan.FromSeconds(10) ? after : TimeSpan.FromSeconds(10));
         if (status == HttpStatusCode.Unauthorized)
             throw new UsageException(DaemonRefusedException.WrongToken(url));
         throw new DaemonRefusedException(url, path, (int)status, problem);
     }
+
+    private static bool IsBusy(HttpStatusCode status) =>
+        status
+            is HttpStatusCode.TooManyRequests
+                or HttpStatusCode.ServiceUnavailable
+                or HttpStatusCode.BadGateway
+                or HttpStatusCode.GatewayTimeout;
 
     private static string Detail(string text)
     {

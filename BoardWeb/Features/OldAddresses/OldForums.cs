@@ -48,6 +48,9 @@ internal sealed class OldForums(BoardDatabase database) : IProjection
 
     public bool IsEmpty => _all.Count == 0;
 
+    /// <summary>In the order of their first imports.</summary>
+    public IReadOnlyList<OldForum> All => _all;
+
     /// <summary>The forum of each program that fits a request best: by its folder, then by its host, then the first that was imported.
     /// The same id means something else in the others, so they are never asked.</summary>
     public IEnumerable<OldForum> For(HttpRequest request) =>

@@ -16,6 +16,9 @@ public sealed record ChannelKind(string Name, string Page)
     /// <summary>Its topics ask for an answer. It opens with its page only for its moderators.</summary>
     public bool IsForQuestions { get; init; }
 
+    /// <summary>Its feature adds its page to the static site, so the channel links to it there.</summary>
+    public bool IsInStaticSite { get; init; }
+
     /// <summary>The tabs of the channel, by whether the reader is signed in. Its page gets their names as <c>view</c>.</summary>
     public Func<bool, IEnumerable<(string? Name, string Title)>> Views { get; init; } =
         _ => [(null, T["ChannelTab." + Name]), (Latest, T["ChannelTopics"])];
