@@ -35,6 +35,7 @@ public static class ApiEndpoints
         api.MapModeration();
         api.MapStandings();
         api.MapHeldGrants();
+        api.MapFigures();
         api.MapErasure();
         api.MapWords();
         api.MapApprovals();
