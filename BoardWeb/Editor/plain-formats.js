@@ -131,6 +131,7 @@ export function formats({ text, insert }) {
     Table: () => around('\n\n| ', ' |  |\n| --- | --- |\n|  |  |\n\n'),
     Rule: () => insert(text, '\n\n---\n\n', text.selectionEnd),
     Emoji: emoji => insert(text, emoji),
+    Insert: markdown => insert(text, markdown),
   };
 }
 

@@ -3,7 +3,7 @@
 import { setBlockType, toggleMark, wrapIn } from 'prosemirror-commands';
 import { liftListItem, wrapRangeInList } from 'prosemirror-schema-list';
 import { AllSelection, NodeSelection, Selection, TextSelection } from 'prosemirror-state';
-import { schema } from './markdown/index.js';
+import { pastesOf, schema } from './markdown/index.js';
 import { newTable, tableTools } from './rich-tables.js';
 
 /** @import { Node, NodeType } from 'prosemirror-model' */
@@ -172,6 +172,12 @@ export const commandOf = (tool, value) => (given, dispatch, view) => {
     ...tableTools,
     Emoji() {
       dispatch?.(state.tr.insertText(value));
+      return true;
+    },
+    Insert() {
+      const { tr } = state;
+      pastesOf(state, '', value, 'Markdown')[0].change(tr);
+      dispatch?.(tr.scrollIntoView());
       return true;
     },
   };

@@ -100,7 +100,8 @@ export function suggest({ request, suggestions }, field, list, pattern) {
     before = now;
     const [, sign, begin] = pattern.exec(before) ?? [];
     close();
-    if (begin === undefined || (sign === '#' && !begin)) return;
+    // "#123" means an issue.
+    if (begin === undefined || (sign === '#' && !/\D/.test(begin))) return;
     const question = asked;
     const names = await find(request, sign, begin).catch(() => []);
     if (question !== asked || !names.length) return;

@@ -111,6 +111,7 @@ export function toolbar(bar, words, surface) {
     popups?.showPopup(panel, buttonOf(tool));
     field.focus({ preventScroll: true });
     field.select();
+    if (isLink) import('/js/suggest.js').then(({ pickInDialog }) => pickInDialog(field, words.Topics, close)).catch(() => {});
     for (const type of ['pointerdown', 'focusin'])
       document.addEventListener(type, ({ target }) => {
         if (!panel.contains(/** @type {Node} */ (target))) close(field.value === value ? null : entered());
@@ -119,16 +120,20 @@ export function toolbar(bar, words, surface) {
 
   /** @param {string} tool */
   function use(tool) {
-    if (popups?.wasOpen(buttonOf(tool))) return;
+    const button = buttonOf(tool);
+    const { script } = button.dataset;
+    /** @type {(how: string) => (value: string) => void} */
+    const insert = how => value => {
+      surface().focus();
+      surface().use(how, value);
+    };
+    if (popups?.wasOpen(button)) return;
     if (!popups && (tool in menus || tool in questions)) void loadPopups().then(() => popups && use(tool));
     else if (tool in menus) showMenu(tool);
     else if (tool in questions) ask(tool);
+    else if (script) import(script).then(({ open }) => open(button, insert('Insert'))).catch(() => {});
     else if (tool !== 'Emoji') surface().use(tool);
-    else
-      import('/js/emoji.js').then(({ pickEmoji }) => pickEmoji(buttonOf(tool), emoji => {
-        surface().focus();
-        surface().use(tool, emoji);
-      })).catch(() => {});
+    else import('/js/emoji.js').then(({ pickEmoji }) => pickEmoji(button, insert(tool))).catch(() => {});
   }
 
   function update() {

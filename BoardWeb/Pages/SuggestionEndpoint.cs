@@ -5,7 +5,7 @@ using Connect.BoardWeb.Web;
 
 namespace Connect.BoardWeb.Pages;
 
-/// <summary>The topics that <c>wwwroot/js/suggest.js</c> shows below a search field, or below the title of a new topic.</summary>
+/// <summary>The topics that <c>wwwroot/js/suggest.js</c> shows below a search field, the title of a new topic, or a picker.</summary>
 internal static class SuggestionEndpoint
 {
     public static void MapSuggestions(this WebApplication app) =>
@@ -14,11 +14,15 @@ internal static class SuggestionEndpoint
     private static async Task<IResult> SuggestAsync(
         string? q,
         string? title,
+        string? pick,
         ClaimsPrincipal user,
         TopicSuggestions topics,
+        TopicPicker picker,
         CancellationToken cancel
     )
     {
+        if (pick is not null)
+            return Results.Ok(await picker.OfferAsync(pick, user, cancel));
         if ((title ?? q)?.Length > SearchQuery.MaxLength)
             return Results.Problem(T["SearchTooLong", SearchQuery.MaxLength], statusCode: StatusCodes.Status422UnprocessableEntity);
         return Results.Ok(

@@ -305,7 +305,7 @@ public sealed class Posting(
         if (PostRules.Body(body).TooLarge)
             return null;
         var people = await recipientFinder.PeopleAsync(AuthorOf(user), body ?? "", cancel);
-        return PostWords.Translate(MarkdownText.ToHtml(body ?? "", people, board.Current.HasFormulas));
+        return PostWords.Translate(MarkdownText.ToHtml(body ?? "", people, board.Current.HasFormulas, board.Current.Repository));
     }
 
     /// <summary>An empty topic, an empty post and an empty read mark. Heartbeats check with their tables and columns that posts can be

@@ -64,6 +64,7 @@ public sealed record Right(string Name, Holders Holders)
     public static readonly Right SelectAcrossBoard = new("select topics and posts of the whole board", Staff);
     public static readonly Right Undo = new("undo an entry of the log", Staff);
     public static readonly Right ListWords = new("change the word list", Staff);
+    public static readonly Right KeepSavedReplies = new("read and change saved replies", Staff);
     public static readonly Right ChangeTags = new("rename or remove a tag", Staff);
     public static readonly Right ProtectDrawing = new("protect or clear a drawing", Staff);
     public static readonly Right Erase = new("erase for good", Administrators);

@@ -7,6 +7,7 @@ public static class SettingKinds
         Started = "board-started",
         Previews = "board-previews",
         Formulas = "board-formulas",
+        Repository = "board-repository",
         Robots = "board-robots",
         NoAiCrawlers = "board-no-ai",
         FileSize = "board-file-size",
@@ -22,6 +23,10 @@ public static class SettingKinds
         BackupElsewhere = "backup-elsewhere",
         Provider = "sign-in-provider",
         ProviderRemoved = "sign-in-removed";
+
+    /// <summary>The id of the row with the title and text of a saved reply; empty if it was deleted. Its first row is the
+    /// subject.</summary>
+    public const string SavedReply = "saved-reply";
 
     /// <summary>A value of <see cref="Formulas"/>. The empty one means "on" for a board founded with <see cref="FormulasStep"/>.</summary>
     public const string NoFormulas = "no";
@@ -45,6 +50,19 @@ public static class SettingKinds
                 Question = _ => Line.Of("Previews.AskUndo"),
             },
             new(Formulas, Right.ChangeSettings, Values.Text) { Log = d => d.IsEmpty ? Changed(d) : Switched(d), Undo = Undo.Plain },
+            new(Repository, Right.ChangeSettings, Values.Text)
+            {
+                Log = Changed,
+                Undo = Undo.Plain,
+                Step = 32,
+            },
+            new(SavedReply, Right.KeepSavedReplies, Values.Text)
+            {
+                Log = d => d.IsEmpty ? Line.Of("Log.ReplyDeleted") : Line.Of("Log.ReplySaved"),
+                Undo = Undo.Plain,
+                IsUndoneInLog = _ => true,
+                Step = 32,
+            },
             // Crawlers are only asked, so these two change no right.
             new(Robots, Right.ChangeSettings, Values.Text) { Log = _ => Line.Of("Robots.LogRules"), Undo = Undo.Plain },
             new(NoAiCrawlers, Right.ChangeSettings, Values.Text)

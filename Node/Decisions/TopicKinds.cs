@@ -15,6 +15,7 @@ public static class TopicKinds
         PostsMoved = "posts-moved",
         SplitFrom = "split-from",
         MergedInto = "merged-into",
+        DuplicateOf = "duplicate-of",
         ViewsReset = "views-reset",
         Drawing = "drawing",
         DrawingEdit = "drawing-edit",
@@ -28,6 +29,8 @@ public static class TopicKinds
     public static readonly Right SlowDown = new("set the slow mode of a topic, and post in spite of it", Holders.InChannel);
 
     public static readonly Right ResetViews = new("reset the views of a topic", Holders.InChannel);
+
+    public static readonly Right MarkDuplicate = new("mark a topic as a duplicate", Holders.InChannel);
 
     internal static IEnumerable<DecisionKind> All =>
         [
@@ -83,6 +86,16 @@ public static class TopicKinds
             {
                 Log = d => d.IsEmpty ? Line.About("Log.Unmerged") : Line.About("Log.Merged", d.Value),
                 Undo = Undo.Move,
+            },
+            // The notice does not name the original, which its recipient may not be allowed to read.
+            new(DuplicateOf, MarkDuplicate, Values.Text)
+            {
+                Log = d => Guid.TryParse(d.Value, out var of) ? Line.About("Log.Duplicate", of) : Line.About("Log.NoDuplicate"),
+                Notice = (by, value) => value.Length > 0 ? Line.Of("Decided.Duplicate", by) : Line.Of("Decided.NoDuplicate", by),
+                CallsBack = true,
+                Undo = Undo.Plain,
+                IsUndoneInLog = _ => true,
+                Step = 32,
             },
             new(ViewsReset, ResetViews, Values.Text)
             {

@@ -99,6 +99,9 @@ public sealed record BoardSettings(
     /// <summary>Posts can have formulas. On older boards it is off until somebody chooses it, because it can change old posts.</summary>
     public bool HasFormulas { get; init; }
 
+    /// <summary>Where <c>#123</c> in a post leads; null if it stays text.</summary>
+    public Repository? Repository { get; init; }
+
     public bool HasLogo => Look.Logo is not null;
 
     /// <summary>The board has an imprint or a privacy page. Under another address, it is a page that guests can always read.</summary>
@@ -151,6 +154,7 @@ public sealed record BoardSettings(
                 ? formulas == DecisionProperty.Yes
                 : int.TryParse(state.Text(EntryKinds.Founded), CultureInfo.InvariantCulture, out var step)
                     && step >= SettingKinds.FormulasStep,
+            Repository = Repository.Of(state.Text(SettingKinds.Repository)),
             HasOwner = state.Is(OwnerProperty),
         };
 
@@ -179,5 +183,6 @@ public sealed record BoardSettings(
             (DecisionProperty.BoardLanguage, DefaultLanguage ?? ""),
             (DecisionProperty.BoardNewMembers, NewMembers ?? ""),
             (SettingKinds.Formulas, HasFormulas ? DecisionProperty.Yes : SettingKinds.NoFormulas),
+            (SettingKinds.Repository, Repository?.Address ?? ""),
         ];
 }

@@ -39,7 +39,7 @@ public sealed class BoardSettingsReader(DecisionReader decisions, LatestRows row
         var before = _current;
         _current = BoardSettings.Of(await decisions.OfAsync(BoardSettings.Subject, cancel));
         // Any post and excerpt in memory can look different now.
-        if (_current.HasFormulas != before.HasFormulas)
+        if (_current.HasFormulas != before.HasFormulas || _current.Repository != before.Repository)
             feed.Versions.AddAll();
     }
 

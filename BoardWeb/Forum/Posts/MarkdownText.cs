@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Languages;
 using Connect.Node.Files;
 using Markdig;
@@ -68,12 +69,19 @@ public sealed partial class MarkdownText
     /// <param name="id">The id of the post, or of the edit that contains the text.</param>
     /// <param name="people">The mentioned accounts.</param>
     /// <param name="formulas">The board has formulas. They become code with their source, which pages then set.</param>
-    public string ToHtml(Guid id, string body, IReadOnlyDictionary<string, Guid>? people = null, bool formulas = false)
+    /// <param name="repository">For <see cref="IssueLinks"/>.</param>
+    public string ToHtml(
+        Guid id,
+        string body,
+        IReadOnlyDictionary<string, Guid>? people = null,
+        bool formulas = false,
+        Repository? repository = null
+    )
     {
-        var hash = HashCode.Combine(body, HashOf(people), formulas); // a repair can replace the text or bring its mentions
+        var hash = HashCode.Combine(body, HashOf(people), formulas, repository); // a repair can replace the text or bring its mentions
         if (_rendered.TryGet(id, out var known) && known.Hash == hash)
             return known.Html;
-        var html = Render(id, body, people, formulas);
+        var html = Render(id, body, people, formulas, repository);
         _rendered.Put(id, (hash, html));
         return html;
     }
@@ -87,11 +95,18 @@ public sealed partial class MarkdownText
 
     /// <summary>Renders a text without the cache, for example a preview.</summary>
     /// <param name="people">The mentioned accounts by <see cref="Mentions.KeyOf"/>. Other mentions stay plain text.</param>
-    public static string ToHtml(string body, IReadOnlyDictionary<string, Guid>? people = null, bool formulas = false) =>
-        Render(Guid.Empty, body, people, formulas);
+    public static string ToHtml(
+        string body,
+        IReadOnlyDictionary<string, Guid>? people = null,
+        bool formulas = false,
+        Repository? repository = null
+    ) => Render(Guid.Empty, body, people, formulas, repository);
 
     /// <param name="id">Makes the ids of footnotes unique on a page.</param>
-    internal static string Render(Guid id, string body, IReadOnlyDictionary<string, Guid>? people, bool formulas)
+    internal static string Render(Guid id, string body, IReadOnlyDictionary<string, Guid>? people, bool formulas, Repository? repository) =>
+        IssueLinks.AddTo(RenderMarkdown(id, body, people, formulas), repository);
+
+    private static string RenderMarkdown(Guid id, string body, IReadOnlyDictionary<string, Guid>? people, bool formulas)
     {
         if (!(formulas && body.Contains('$')) && SimpleMarkdown.ToHtml(body) is { } simple)
             return simple;
@@ -150,7 +165,7 @@ public sealed partial class MarkdownText
         }
     }
 
-    /// <summary>True if nothing in <see cref="Render"/> changes this element. Each of its steps walks through the whole text.</summary>
+    /// <summary>True if nothing in <see cref="RenderMarkdown"/> changes this element. Each of its steps walks through the whole text.</summary>
     private static bool IsFinal(MarkdownObject element) =>
         element is ParagraphBlock or QuoteBlock or ListBlock { IsOrdered: false } or ListItemBlock or LineBreakInline or CodeInline
         || element.GetType() == typeof(LiteralInline)

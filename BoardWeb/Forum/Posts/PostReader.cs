@@ -466,7 +466,7 @@ public sealed class PostReader(
         var channel = directory.Known.ChannelOf(row.Topic);
         var remaining = Remaining(row.AuthorId);
         var html = state.Deleted is null ? null : "";
-        var formulas = board.Current.HasFormulas;
+        var settings = board.Current;
         return new(
             row.Id,
             row.Topic,
@@ -487,7 +487,8 @@ public sealed class PostReader(
             Channel = approval is { IsHeld: true } ? directory.Known.ChannelOfHeld(row.Topic, row.Id) : channel,
             StaffRole = remaining is null ? row.StaffRole : remaining.StaffRole,
             Names = names,
-            ShowsFormulas = formulas,
+            ShowsFormulas = settings.HasFormulas,
+            Repository = settings.Repository,
         };
 
         RemainingAccount? Remaining(Guid account) => merged.Into(account, isPrivate: channel == Conversations.Channel);
@@ -499,8 +500,8 @@ public sealed class PostReader(
             var (shown, mentioned) = names.ApplyTo(body);
             // Mentions are saved only when the post is approved, so do not cache it before.
             if ((isKept || body.Length > MaxCheapText) && approval is not { IsHeld: true })
-                return markdown.ToHtml(text, shown, mentioned, formulas);
-            return html = MarkdownText.Render(text, shown, mentioned, formulas);
+                return markdown.ToHtml(text, shown, mentioned, settings.HasFormulas, settings.Repository);
+            return html = MarkdownText.Render(text, shown, mentioned, settings.HasFormulas, settings.Repository);
         }
     }
 

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
 
@@ -37,7 +38,7 @@ public sealed record PostView(
             if (!Spoilers.MayBeIn(Body) || !Html.Contains(" class=\"spoiler\"", StringComparison.Ordinal))
                 return Html;
             var (text, people) = Names.ApplyTo(Body);
-            return MarkdownText.Render(Version, Spoilers.Remove(text, ShowsFormulas), people, ShowsFormulas);
+            return MarkdownText.Render(Version, Spoilers.Remove(text, ShowsFormulas), people, ShowsFormulas, Repository);
         }
     }
 
@@ -68,6 +69,9 @@ public sealed record PostView(
 
     /// <summary>The board had formulas when the post was read.</summary>
     public bool ShowsFormulas { get; init; }
+
+    /// <summary>That of the board when the post was read.</summary>
+    public Repository? Repository { get; init; }
 
     public Excerpt ShownExcerpt() => Excerpt.Of(ShownBody, ShowsFormulas);
 

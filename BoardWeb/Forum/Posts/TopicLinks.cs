@@ -81,6 +81,13 @@ public sealed partial class TopicLinks(
     /// <summary>True if this node has shown such a link in the topic. Then its pages depend on other topics.</summary>
     public bool AreIn(Guid topic) => _linking.ContainsKey(topic);
 
+    /// <summary>Another topic that the page of a topic names outside its posts; null if the reader gets no title.</summary>
+    public TopicEntry? NamedIn(Guid topic, Guid other, Viewer viewer)
+    {
+        _linking.TryAdd(topic, true);
+        return TitledEntryOf(other, viewer);
+    }
+
     /// <summary>The links of these posts that have titles for the reader. Posts without links cost nothing.</summary>
     /// <param name="host">The host name of the request. Addresses with it, or with that of the public URL, belong to this board.</param>
     public ValueTask<IReadOnlyList<(Guid Post, TitledLink Link)>> ReadAsync(
@@ -151,7 +158,7 @@ public sealed partial class TopicLinks(
         foreach (var link in links)
         {
             var (topic, isPublic, _) = link.IsToPost ? posts.GetValueOrDefault(link.Target) : new(link.Target, true, []);
-            if (!isPublic || directory.Known.ShownEntryOf(viewer, topic) is not { Title: not ("" or Erasure.NoTitle) } shown)
+            if (!isPublic || TitledEntryOf(topic, viewer) is not { } shown)
                 continue;
             // Pages outside of conversations have the own CSS, which must get none of their words.
             if (board.Current.Look.Css is not null && IsConversation(topic) && !IsConversation(link.Topic ?? Guid.Empty))
@@ -161,6 +168,9 @@ public sealed partial class TopicLinks(
         }
         return titled;
     }
+
+    private TopicEntry? TitledEntryOf(Guid topic, Viewer viewer) =>
+        directory.Known.ShownEntryOf(viewer, topic) is { Title: not ("" or Erasure.NoTitle) } shown ? shown : null;
 
     private bool IsConversation(Guid topic) => directory.Known.ChannelOf(topic) == Conversations.Channel;
 

@@ -48,7 +48,7 @@ public sealed class LetterView(Letter letter, BoardSettings board, string home)
         var formulas = board.HasFormulas && !item.IsOfBoard;
         var post = string.IsNullOrWhiteSpace(item.Markdown)
             ? null
-            : MailedPost.Of(item.Markdown, home, address ?? Action?.Address, Color, formulas);
+            : MailedPost.Of(item.Markdown, home, address ?? Action?.Address, Color, formulas, item.IsOfBoard ? null : board.Repository);
         return new(Line(item.Title), address, Line(item.Byline), post?.Html, item.IsOfBoard ? post?.Text : post?.Quoted);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Files;
 using MimeKit.Text;
@@ -55,9 +56,16 @@ public sealed class MailedPost
     /// <param name="home">The address of the board; null for a text without any links.</param>
     /// <param name="address">The full address of the post, for what only the board can show; null if it has none.</param>
     /// <param name="color">That of links; null for the default of the reader's program.</param>
-    public static MailedPost Of(string markdown, string? home, string? address, string? color = null, bool formulas = false)
+    public static MailedPost Of(
+        string markdown,
+        string? home,
+        string? address,
+        string? color = null,
+        bool formulas = false,
+        Repository? repository = null
+    )
     {
-        using var reader = new StringReader(MarkdownText.ToHtml(markdown, null, formulas));
+        using var reader = new StringReader(MarkdownText.ToHtml(markdown, null, formulas, repository));
         var linkStyle = color is null ? "" : $" style=\"color:{WebUtility.HtmlEncode(color)}\"";
         var post = new MailedPost(new(reader) { DecodeCharacterReferences = true }, home, address, linkStyle);
         while (post._tokens.ReadNextToken(out var token))

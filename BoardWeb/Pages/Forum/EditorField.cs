@@ -1,3 +1,6 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Data;
+
 namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>A field for Markdown that scripts turn into the editor (docs/use/writing.md): <c>Pages/Shared/_Editor.cshtml</c>.</summary>
@@ -23,6 +26,15 @@ public sealed record EditorField(string Id, int Rows, string? Body, Composer? Po
     public static readonly IReadOnlyList<string> Words = (
         "Paragraph Heading Subheading Quote CodeBlock Numbers Tasks Table Strike Code Spoiler Details Rule Link Address Apply Unlink "
         + "Description Language Summary AddRow AddColumn DeleteRow DeleteColumn DeleteTable Done Missing BadAddress NoFiles AfterUpload "
-        + "PasteAs AsText AsCode AsMarkdown"
+        + "Topics PasteAs AsText AsCode AsMarkdown"
     ).Split(' ');
 }
+
+/// <summary>A button of a feature in the editor of posts, registered as a service. Forms share frames, so the feature also needs a
+/// <see cref="PagePart"/> of <see cref="PageSlot.Composer"/> that applies to the same people.</summary>
+/// <param name="Name">Its text has the key <c>Tool.NAME</c>.</param>
+/// <param name="Script">The address of a module with <c>open(button, insert)</c>. The second parameter takes Markdown.</param>
+public sealed record EditorTool(string Name, string Script, Func<ClaimsPrincipal, bool> IsFor);
+
+/// <summary>All that <c>_Tools.cshtml</c> reads.</summary>
+public sealed record EditorBar(bool TakesFiles, SequenceKey<EditorTool> Further);

@@ -1,9 +1,8 @@
-using System.Text.RegularExpressions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
-using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing;
 using Microsoft.AspNetCore.Mvc;
 
@@ -11,15 +10,10 @@ namespace Connect.BoardWeb.Pages.Moderation;
 
 /// <summary>Moves posts of a topic to a new or an existing one, for moderators.</summary>
 [Needs(nameof(Right.MovePosts))]
-public sealed partial class MoveModel(TopicReader topics, ChannelReader channels, PostReader posts, MovedPlaces places, PostMoving moving)
-    : BoardPage
+public sealed class MoveModel(TopicReader topics, ChannelReader channels, PostReader posts, PostMoving moving) : TopicPickingPage
 {
     /// <summary>The number of listed posts. Later ones are on a further page.</summary>
     public const int MaxListed = 200;
-
-    private const string Id = "[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}";
-
-    public TopicView Topic { get; private set; } = null!;
 
     public IReadOnlyList<ChannelView> Channels { get; private set; } = [];
 
@@ -43,10 +37,6 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
 
     [BindProperty]
     public Guid? Channel { get; set; }
-
-    /// <summary>The address of an existing topic, or of a post in it; empty for a new one.</summary>
-    [BindProperty]
-    public string? To { get; set; }
 
     /// <summary>The user agrees to a new topic that only moderators can read.</summary>
     [BindProperty]
@@ -84,20 +74,12 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
     {
         if (!await LoadAsync(id, null, null, cancel))
             return NotFound();
-        Guid? to = string.IsNullOrWhiteSpace(To) ? null : await TopicAtAsync(To, cancel);
+        var to = await PickAsync(cancel);
+        if (to is null && !string.IsNullOrWhiteSpace(To))
+            return FormWithErrors();
         var target = new MoveTarget(to, Title, Channel, AllowMoreReaders) { AllowFewerReaders = AllowFewerReaders };
         var moved = await moving.MoveAsync(User, Topic, All ? null : Posts, target, Reason, cancel);
         return moved.Refusal is { } refusal ? Refused(refusal) : Written($"/t/{moved.Topic}", moved.Write);
-    }
-
-    /// <summary>The topic to which an address leads the user; the empty id if there is none.</summary>
-    private async Task<Guid> TopicAtAsync(string address, CancellationToken cancel)
-    {
-        if (IdIn(PostId()) is { } id && await posts.FindAsync(await places.FindMovedAsync(id, cancel) ?? id, User, cancel) is { } post)
-            return post.Topic;
-        return IdIn(TopicId()) ?? Guid.Empty;
-
-        Guid? IdIn(Regex pattern) => pattern.Match(address) is { Success: true } found ? Guid.Parse(found.ValueSpan) : null;
     }
 
     private async Task<bool> LoadAsync(Guid id, Guid? after, Guid? at, CancellationToken cancel)
@@ -117,11 +99,4 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
         Next = (page?.HasLater ?? found.Count == MaxListed) ? found[^1].Id : null;
         return true;
     }
-
-    /// <summary>With <c>old</c>, an address names a position in its topic, and does not follow the post.</summary>
-    [GeneratedRegex("(?<=/p/|[?&]at=)" + Id + "(?!.*&old=)", RegexOptions.CultureInvariant)]
-    private static partial Regex PostId();
-
-    [GeneratedRegex(Id, RegexOptions.CultureInvariant)]
-    private static partial Regex TopicId();
 }

@@ -27,7 +27,7 @@ public sealed class SettingsModel(
     private const int MaxShown = 100;
 
     /// <summary>The fields that show their own errors.</summary>
-    private static readonly string[] Shown = [nameof(Name), nameof(Welcome), nameof(Rules), nameof(Contact)];
+    private static readonly string[] Shown = [nameof(Name), nameof(Welcome), nameof(Rules), nameof(Contact), nameof(Repository)];
 
     /// <summary>A new logo; null keeps the current one.</summary>
     [BindProperty]
@@ -66,6 +66,9 @@ public sealed class SettingsModel(
     [BindProperty]
     public string? Contact { get; set; }
 
+    [BindProperty]
+    public string? Repository { get; set; }
+
     /// <summary>The errors of fields that have no row on this page.</summary>
     public IEnumerable<string> OtherFaults =>
         ModelState.Where(each => !Shown.Contains(each.Key)).SelectMany(each => each.Value!.Errors, (_, error) => error.ErrorMessage);
@@ -78,6 +81,7 @@ public sealed class SettingsModel(
         await ReadSettingsAsync(cancel);
         (Name, Welcome, Contact) = (Sent(nameof(Name)) ?? Current.Title, Sent(nameof(Welcome)) ?? Current.Welcome, Wanted.Entry.Contact);
         Rules = Sent(nameof(Rules)) ?? await boardRules.ReadAsync(cancel);
+        Repository = Sent(nameof(Repository)) ?? Current.Repository?.Address;
     }
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
@@ -91,6 +95,9 @@ public sealed class SettingsModel(
             ModelState.AddModelError(nameof(Welcome), T["BoardWelcomeFault", BoardSettings.MaxWelcome]);
         if (Rules?.Trim().Length > 0 && PostRules.Body(Rules).Fault is { } rules)
             ModelState.AddModelError(nameof(Rules), rules);
+        var repository = Data.Settings.Repository.Of(Repository);
+        if (repository is null && !string.IsNullOrWhiteSpace(Repository))
+            ModelState.AddModelError(nameof(Repository), T["Repository.Fault"]);
         // The form always sends both texts. A file that has lost its readers since must not block the other settings.
         var storedRules = await boardRules.ReadAsync(cancel);
         foreach (var (field, saved) in new[] { (nameof(Welcome), Current.Welcome), (nameof(Rules), storedRules) })
@@ -111,6 +118,7 @@ public sealed class SettingsModel(
             Welcome = welcome,
             MembersCreateChannels = MembersCreateChannels ?? Current.MembersCreateChannels,
             HasFormulas = Formulas ?? Current.HasFormulas,
+            Repository = repository,
             DefaultLanguage = Sent(nameof(DefaultLanguage)) is null ? Current.DefaultLanguage : LanguageTag.Of(DefaultLanguage),
         };
         if (Sent(nameof(Rules))?.Trim() is { } text && text != storedRules)

@@ -30,7 +30,19 @@ public sealed class TopicSuggestions(
     private const double MinShare = 0.5;
 
     /// <summary>The names, and then the titles, that match a search that is being typed. None if it is not valid yet.</summary>
-    public async Task<List<SuggestedTopic>> ForSearchAsync(string typed, ClaimsPrincipal user, CancellationToken cancel)
+    public Task<List<SuggestedTopic>> ForSearchAsync(string typed, ClaimsPrincipal user, CancellationToken cancel) =>
+        MatchingAsync(typed, withNames: true, user, cancel);
+
+    /// <summary>The topics with all of these words in their titles, or else the similar ones. The last word can be unfinished.</summary>
+    public async Task<List<SuggestedTopic>> ForWordsAsync(string typed, ClaimsPrincipal user, CancellationToken cancel) =>
+        await MatchingAsync(WithoutSyntax(typed), withNames: false, user, cancel) is [_, ..] titled
+            ? titled
+            : await SimilarToAsync(typed, user, cancel);
+
+    /// <summary>In a title, quotes, dashes, stars and colons mean nothing.</summary>
+    private static string WithoutSyntax(string title) => string.Concat(title.Select(sign => SearchQuery.IsSyntax(sign) ? ' ' : sign));
+
+    private async Task<List<SuggestedTopic>> MatchingAsync(string typed, bool withNames, ClaimsPrincipal user, CancellationToken cancel)
     {
         if (
             search.Parse(typed, SearchFilters.None).Query is not { Wanted: [.., var last] } query
@@ -40,10 +52,10 @@ public sealed class TopicSuggestions(
         // The page with the field can have the own CSS, which must get no words of conversations.
         if (scope.Conversations is not null && board.Current.Look.Css is not null)
             return [];
-        var named = (await nameSearch.FindAsync(query, user, cancel))
-            .Take(MaxNames)
-            .Select(name => new SuggestedTopic(name.Url, NameSearch.Marked(query, name), name.Details))
-            .ToList();
+        List<SuggestedTopic> named = [];
+        if (withNames)
+            foreach (var name in (await nameSearch.FindAsync(query, user, cancel)).Take(MaxNames))
+                named.Add(new(name.Url, NameSearch.Marked(query, name), name.Details));
         if (!char.IsWhiteSpace(typed[^1]) && typed[^1] != '"')
             query = query with { Wanted = [.. query.Wanted.SkipLast(1), last.OrBegun()] };
         var shown = new List<TopicEntry>();
@@ -60,9 +72,7 @@ public sealed class TopicSuggestions(
     /// <summary>The best topics for the meaningful words of a new title. None while the index is not available.</summary>
     public async Task<List<SuggestedTopic>> SimilarToAsync(string title, ClaimsPrincipal user, CancellationToken cancel)
     {
-        // In a title, quotes, dashes, stars and colons mean nothing.
-        var words = string.Concat(title.Select(sign => SearchQuery.IsSyntax(sign) ? ' ' : sign));
-        var typed = SearchQuery.Parse(words).Query ?? SearchQuery.Everything;
+        var typed = SearchQuery.Parse(WithoutSyntax(title)).Query ?? SearchQuery.Everything;
         if (Question.MeaningfulTerms(typed, splits: true, isOwnLanguage: true).Used is not [_, ..] terms)
             return [];
         var query = typed with { Wanted = terms, MatchesSome = true };

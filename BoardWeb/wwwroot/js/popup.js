@@ -24,10 +24,16 @@ export function showPopup(panel, button) {
   panel.showPopover();
   const at = button.getBoundingClientRect();
   const { clientWidth } = document.documentElement;
-  const left = at.left > clientWidth / 2 ? at.right - panel.offsetWidth : at.left;
-  const top = at.bottom + gap + panel.offsetHeight < innerHeight ? at.bottom + gap : at.top - gap - panel.offsetHeight;
-  panel.style.left = `${Math.max(gap, Math.min(left, clientWidth - panel.offsetWidth - gap)) + (isFixed ? 0 : scrollX)}px`;
-  panel.style.top = `${Math.max(gap, top) + (isFixed ? 0 : scrollY)}px`;
+  const [x, y] = isFixed ? [0, 0] : [scrollX, scrollY];
+  const place = () => {
+    const left = at.left > clientWidth / 2 ? at.right - panel.offsetWidth : at.left;
+    const top = at.bottom + gap + panel.offsetHeight < innerHeight ? at.bottom + gap : at.top - gap - panel.offsetHeight;
+    panel.style.left = `${Math.max(gap, Math.min(left, clientWidth - panel.offsetWidth - gap)) + x}px`;
+    panel.style.top = `${Math.max(gap, top) + y}px`;
+  };
+  place();
+  // A list of suggestions can make it too high for its place.
+  new ResizeObserver(place).observe(panel);
 }
 
 /**

@@ -1,4 +1,5 @@
-// Suggests topics while somebody types a search or the title of a new topic. board.js loads this when such a field is used.
+// Suggests topics while somebody types a search or the title of a new topic, or picks a topic. board.js loads this when such a field is
+// used.
 
 /** @type {typeof import('./request.js')} */
 const { request } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
@@ -21,6 +22,9 @@ function linkTo({ url, title, channel }) {
   link.append(make('span', { innerHTML: title }), ' ', make('small', { className: 'meta', textContent: channel }));
   return link;
 }
+
+/** @type {(field: HTMLInputElement, added: HTMLElement) => void} Within a label, it would become a part of the field's name. */
+const addBeside = (field, added) => (field.closest('label') ?? field).parentElement?.append(added);
 
 /**
  * Shows the topics for the text of a field after each pause, and tells screen readers their number.
@@ -53,7 +57,7 @@ function follow(field, parameter, show) {
     stop();
     timer = setTimeout(ask, pause);
   };
-  field.parentElement?.append(status);
+  addBeside(field, status);
   field.addEventListener('input', askSoon);
   // Somebody may have typed while this script was loading.
   if (field.value !== field.defaultValue) askSoon();
@@ -61,10 +65,11 @@ function follow(field, parameter, show) {
 }
 
 /**
- * Makes a search field a combobox. Enter still searches, unless a topic was chosen with the arrow keys.
- * @param {HTMLInputElement} field
+ * Makes a field a combobox. Enter keeps its meaning, unless a topic was chosen with the arrow keys.
+ * @param {HTMLInputElement} field With an id, and with the name of the list in `data-suggest`.
+ * @param {(address: string, option: HTMLElement) => void} [pick] Gets the chosen topic. Without it, the field searches, and the topic opens.
  */
-function suggest(field) {
+function suggest(field, pick) {
   const list = make('div', { id: `${field.id}-topics`, className: 'names', role: 'listbox', hidden: true });
   /** @type {HTMLAnchorElement[]} */
   let options = [];
@@ -85,8 +90,9 @@ function suggest(field) {
     list.hidden = !isOpen;
     field.ariaExpanded = `${isOpen}`;
   };
-  const stop = follow(field, 'q', topics => {
-    options = topics.map((topic, i) => Object.assign(linkTo(topic), { id: `${list.id}-${i}`, role: 'option' }));
+  const stop = follow(field, pick ? 'pick' : 'q', topics => {
+    options = topics.filter(topic => topic.url !== field.dataset.picksFor)
+      .map((topic, i) => Object.assign(linkTo(topic), { id: `${list.id}-${i}`, role: 'option' }));
     list.replaceChildren(...options);
     open(options.length > 0 && document.activeElement === field);
   });
@@ -105,6 +111,14 @@ function suggest(field) {
     else if (event.key === 'Escape' && !list.hidden) close();
     else return;
     event.preventDefault();
+    event.stopPropagation();
+  });
+  list.addEventListener('click', event => {
+    const option = /** @type {Element} */ (event.target).closest('a');
+    if (!pick || !option) return;
+    event.preventDefault();
+    close();
+    pick(option.pathname, option);
   });
   field.addEventListener('input', () => choose(-1));
   field.addEventListener('blur', close);
@@ -113,7 +127,19 @@ function suggest(field) {
   list.ariaLabel = field.dataset.suggest ?? '';
   Object.assign(field, { role: 'combobox', autocomplete: 'off', ariaAutoComplete: 'list', ariaExpanded: 'false' });
   field.setAttribute('aria-controls', list.id);
-  field.parentElement?.append(list);
+  addBeside(field, list);
+}
+
+/**
+ * Lets a field of a dialog offer topics.
+ * @param {HTMLInputElement} field
+ * @param {string} name Of the list.
+ * @param {(address: string) => void} pick
+ */
+export function pickInDialog(field, name, pick) {
+  field.id = 'link-address';
+  field.dataset.suggest = name;
+  suggest(field, pick);
 }
 
 /**
@@ -140,9 +166,31 @@ function listSimilar(field, box) {
   field.addEventListener('blur', setOrder);
 }
 
+/**
+ * The field of Pages/Shared/_TopicPicker.cshtml gets the address of the chosen topic, and its hint the title.
+ * @param {HTMLInputElement} field
+ * @param {Element} picker
+ */
+function pickInForm(field, picker) {
+  const hint = /** @type {HTMLElement} */ (picker.querySelector('.hint'));
+  const [...usual] = hint.childNodes;
+  // A topic that the server has offered would count instead of the field.
+  const dropOffers = () => picker.querySelector('[role=radiogroup]')?.remove();
+  suggest(field, (address, option) => {
+    field.value = address;
+    hint.replaceChildren(make('b', { dir: 'auto', textContent: option.firstChild?.textContent ?? '' }), ' ', option.lastChild ?? '');
+    dropOffers();
+  });
+  field.addEventListener('input', () => {
+    hint.replaceChildren(...usual);
+    dropOffers();
+  });
+}
+
 for (const field of document.querySelectorAll('input')) {
   if (!field.dataset.suggest) continue;
-  const box = document.getElementById('similar');
+  const [box, picker] = [document.getElementById('similar'), field.closest('.picker')];
   if (field.type === 'search') suggest(field);
+  else if (picker) pickInForm(field, picker);
   else if (box) listSimilar(field, box);
 }
