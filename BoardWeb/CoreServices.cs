@@ -122,6 +122,7 @@ internal static class CoreServices
         services.AddPresence();
         services.AddSingleton<SearchIndexer>().AddHostedService(p => p.GetRequiredService<SearchIndexer>()).AddSingleton<BoardSearch>();
         services.AddSingleton<ItemSearch>().AddSingleton<TopicTitles>().AddSingleton<RankedSearch>().AddSingleton<TopicSuggestions>();
+        services.AddSingleton<TopicPicker>();
         services.AddSingleton<LinkingTopics>();
         services.AddSingleton<NameSearch>().AddSingleton<INameSource, PlacesInSearch>().AddSingleton<INameSource, PeopleInSearch>();
         services.AddSingleton<UnreadPace>();

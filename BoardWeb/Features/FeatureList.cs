@@ -16,6 +16,8 @@ internal static class FeatureList
         new Reactions.ReactionsFeature(),
         new Drafts.DraftsFeature(),
         new StaffNotes.StaffNotesFeature(),
+        new SavedReplies.SavedRepliesFeature(),
+        new Duplicates.DuplicatesFeature(),
         new Bookmarks.BookmarksFeature(),
         new Help.HelpFeature(),
         new Drawings.DrawingsFeature(),
