@@ -7,7 +7,7 @@ using Connect.Node;
 
 namespace Connect.Cli.Verbs;
 
-/// <summary><c>export</c>: writes the board or a channel to a file.</summary>
+/// <summary><c>export</c>: writes the board or a channel to a file, or what guests can read to a folder.</summary>
 internal static class ExportVerb
 {
     /// <summary>Operators take an export for a complete copy.</summary>
@@ -23,15 +23,17 @@ internal static class ExportVerb
     {
         var to = new Option<string?>("--out")
         {
-            Description = "File to write (default: standard output). It must not exist yet",
+            Description = "File to write (default: standard output). It must not exist yet. For html, a folder",
             HelpName = "FILE",
         };
         var channel = new Option<string?>("--channel") { Description = "Only this channel, as mbox", HelpName = "SLUG" };
         var format = new Option<string?>("--format")
         {
-            Description = "jsonl (the whole board, for import into another board) or mbox (one channel, for mail programs)",
+            Description =
+                "jsonl (the whole board, for import into another board), mbox (one channel, for mail programs) "
+                + "or html (what guests can read, as a static site)",
         };
-        format.AcceptOnlyFromAmong("jsonl", "mbox");
+        format.AcceptOnlyFromAmong("jsonl", "mbox", "html");
         var command = new Command("export", "Export the board: accounts, channels, topics, posts and moderation decisions. " + LeftOut)
         {
             to,
@@ -44,6 +46,7 @@ internal static class ExportVerb
             command,
             ("./connect export --out board.jsonl", "export everything, one JSON object per line"),
             ("./connect export --channel general --format mbox --out general.mbox", "export one channel as a mailbox"),
+            ("./connect export --format html --out site", "write a static site into the folder site"),
             ("./connect export | gzip > board.jsonl.gz", "export everything, compressed")
         );
         command.SetAction(
@@ -55,9 +58,14 @@ internal static class ExportVerb
                     throw new UsageException("An mbox export needs --channel SLUG. To export the whole board, use --format jsonl.");
                 if (!mbox && slug is not null)
                     throw new UsageException("A single channel can be exported only as mbox. Use --format mbox.");
-                if (file is not null && Path.Exists(file))
+                var html = parse.GetValue(format) == "html";
+                if (html && file is null)
+                    throw new UsageException("A static site needs a folder. Name it with --out.");
+                if (!html && file is not null && Path.Exists(file))
                     throw new UsageException($"The file {file} already exists.");
                 var (url, token) = await board.ReadAsync(parse, cancel);
+                if (html)
+                    return await HtmlExport.RunAsync(url, token, file!, parse.InvocationConfiguration.Error, cancel);
                 var path = mbox ? $"/api/v1/channels/{Uri.EscapeDataString(slug!)}/export.mbox" : "/api/v1/export";
                 using var client = new BoardClient(url, token);
                 var lines = 0L;
