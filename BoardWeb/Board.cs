@@ -24,6 +24,7 @@ using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Pages.Front;
+using Connect.BoardWeb.Pages.Site;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Publishing.Repeats;
 using Connect.BoardWeb.Reading.Lists;
@@ -117,6 +118,7 @@ public static class Board
         GrantReview.Add(services);
         LateOriginalWatch.Add(services);
         services.AddArchive();
+        services.AddSite();
         services.AddFiles();
         services.AddMembers();
         foreach (var feature in FeatureList.All)
@@ -241,6 +243,7 @@ public static class Board
         foreach (var feature in FeatureList.All)
             feature.Map(app, api, write);
         api.MapEntrySettings();
+        api.MapSite();
         app.MapOperatorToken();
         app.MapOwnExport();
         app.MapSignIn();

@@ -52,6 +52,8 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("restore /nowhere --data /nowhere --settings /nowhere")]
     [InlineData("token create")]
     [InlineData("export --format mbox")]
+    [InlineData("export --format html")]
+    [InlineData("export --format html --out FOLDER --channel general")]
     [InlineData("export --format jsonl --channel general")]
     [InlineData("export --out FOLDER")]
     [InlineData("import")]

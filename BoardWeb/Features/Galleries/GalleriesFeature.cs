@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Site;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Web;
 
@@ -18,7 +19,7 @@ internal sealed class GalleriesFeature : Feature
         services.AddSingleton<GalleryTable>().AddSingleton<GalleryOrder>().AddSingleton<GalleryUploads>().AddSingleton<PictureErasure>();
         services.AddProjection<DisplacedPictures>();
         services.AddSearched<PicturesInSearch>();
-        services.AddSingleton(new ChannelKind(Kind, "pictures"));
+        services.AddSingleton(new ChannelKind(Kind, "pictures") { IsInStaticSite = true }).AddScoped<ISitePart, GalleriesInSite>();
         services.AddSingleton(new ErrorFormat(["/api/upload", "/api/list_keys", "/api/key"], GalleryEndpoints.Failure));
         services.AddSingleton(new PagePart(PageSlot.Pools, "/Features/Galleries/_DeleteLink.cshtml"));
     }

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Features.OldAddresses.Dumps;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Administration;
+using Connect.BoardWeb.Pages.Site;
 
 namespace Connect.BoardWeb.Features.OldAddresses;
 
@@ -14,7 +15,7 @@ internal sealed class OldAddressesFeature : Feature
     {
         foreach (var rule in OldTables.Rules)
             services.AddSingleton<IImportRule>(rule).AddSingleton(rule.Table);
-        services.AddProjection<OldForums>().AddSingleton<OldTargets>().AddSingleton<OldRedirects>();
+        services.AddProjection<OldForums>().AddSingleton<OldTargets>().AddSingleton<OldRedirects>().AddScoped<ISitePart, OldTopicsInSite>();
         services.AddSingleton<FactKinds>().AddSingleton<EarlierRows>().AddSingleton<PresentRows>().AddSingleton<ChangeImport>();
         services.AddSingleton<ClosedImports>().AddSingleton<IOpenWork>(provider => provider.GetRequiredService<ClosedImports>());
         services.AddSingleton(new PagePart(PageSlot.AllChannels, "/Features/OldAddresses/_ClosedImportRow.cshtml"));

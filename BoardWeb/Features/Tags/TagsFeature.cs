@@ -4,6 +4,7 @@ using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
+using Connect.BoardWeb.Pages.Site;
 using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
@@ -25,6 +26,7 @@ internal sealed class TagsFeature : Feature
             .AddSingleton<IWebhookTags, WebhookTags>()
             .AddSingleton<IUndoRule, TagUndoing>()
             .AddSingleton<IReturningWords, ReturningTags>();
+        services.AddScoped<ISitePart, TagsInSite>();
         AddTopicField<IReadOnlyList<string?>>(services, TagWriter.Field);
         AddTopicDetail<IReadOnlyList<string>>(services, TagWriter.Field, details =>
             [.. details.OfType<TagsOfTopic>().SelectMany(tags => tags.Names.Items, (_, name) => name.Text)]
