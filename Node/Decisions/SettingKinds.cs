@@ -10,6 +10,7 @@ public static class SettingKinds
         Repository = "board-repository",
         Robots = "board-robots",
         NoAiCrawlers = "board-no-ai",
+        FeedSites = "board-feed-sites",
         FileSize = "board-file-size",
         FilesPerDay = "board-file-day",
         FileTotal = "board-file-total",
@@ -69,6 +70,13 @@ public static class SettingKinds
             {
                 Log = d => d.IsYes ? Line.Of("Robots.LogAiBlocked") : Line.Of("Robots.LogAiAllowed"),
                 Undo = Undo.Plain,
+            },
+            // Feeds have only what guests read, so it changes no right.
+            new(FeedSites, Right.ChangeSettings, Values.Text)
+            {
+                Log = d => d.IsEmpty ? Line.Of("FeedSites.LogNone") : Line.Of("FeedSites.Log", d.Value),
+                Undo = Undo.Plain,
+                Step = 31,
             },
             FileLimit(FileSize, Line.Word("Space.Largest"), " MB"),
             FileLimit(FilesPerDay, Line.Word("Space.PerDay"), " MB"),

@@ -31,6 +31,9 @@ public sealed record ForumChange(string Change)
     /// <summary>The page on which administrators open a closed import.</summary>
     public const string OpeningPage = "/admin/channels/imported";
 
+    /// <summary>The page on which administrators tell the imported people of the move.</summary>
+    public const string AnnouncingPage = "/admin/announcements?handler=move";
+
     /// <summary>The most changes in one request. The board decides on each with several queries, so more would take too long.</summary>
     public const int MaxInRequest = 80;
 

@@ -93,6 +93,9 @@ public sealed record BoardSettings(
 
     public SpamSettings Spam { get; init; }
 
+    /// <summary>The sites whose scripts may read feeds, with spaces between them. They are not part of <see cref="Values"/>.</summary>
+    public string FeedSites { get; init; } = "";
+
     /// <summary>False if a release before schema step 22 has created the board.</summary>
     public bool IsFoundedNew { get; init; }
 
@@ -149,6 +152,7 @@ public sealed record BoardSettings(
             Files = FileChoices.Of(state),
             Providers = ProviderRules.Of(state),
             Spam = SpamSettings.Of(state),
+            FeedSites = state.Text(SettingKinds.FeedSites) ?? "",
             IsFoundedNew = state.Text(EntryKinds.Founded) is not null,
             HasFormulas = state.Text(SettingKinds.Formulas) is { } formulas
                 ? formulas == DecisionProperty.Yes
