@@ -1,4 +1,3 @@
-using System.ServiceModel.Syndication;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Settings;
@@ -6,44 +5,65 @@ using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Web;
 using Connect.Node.Files;
 using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Api.Feeds;
 
 /// <summary>
-/// <c>GET /feed</c>, <c>GET /c/{slug}/feed</c> and <c>GET /t/{topic}/feed</c>: new topics and posts as Atom feeds (RFC 4287). They support
-/// <c>If-None-Match</c> and contain only public content.
+/// The feeds of the board, a channel and a topic, in each <see cref="FeedFormat"/>. They support <c>If-None-Match</c>, and contain only
+/// what guests read, whoever asks.
 /// </summary>
 public static class FeedEndpoints
 {
     public static void MapFeeds(this WebApplication app)
     {
-        app.MapGet("/feed", BoardAsync).ExcludeFromDescription();
-        app.MapGet("/c/{slug}/feed", ChannelAsync).ExcludeFromDescription();
-        app.MapGet("/t/{topic:guid}/feed", TopicAsync).ExcludeFromDescription();
+        foreach (var format in FeedFormat.All)
+        {
+            app.MapGet(format.Path, BoardAsync).ServesFeed(format);
+            app.MapGet("/c/{slug}" + format.Path, ChannelAsync).ServesFeed(format);
+            app.MapGet("/t/{topic:guid}" + format.Path, TopicAsync).ServesFeed(format);
+        }
     }
+
+    /// <summary>For an endpoint that returns a <see cref="Feed"/>. The <see cref="FeedSites"/> may read it.</summary>
+    public static void ServesFeed(this RouteHandlerBuilder endpoint, FeedFormat format) =>
+        endpoint.WithMetadata(format).RequireCors(FeedSites.Policy).ExcludeFromDescription();
+
+    /// <summary>A feed of topics. Each has the details of its first post.</summary>
+    /// <param name="path">The address of the page that lists them.</param>
+    /// <param name="topics">As a guest sees them.</param>
+    public static async Task<Feed> OfTopicsAsync(HttpContext context, Guid id, string path, string title, IReadOnlyList<TopicView> topics)
+    {
+        var (services, cancel) = (context.RequestServices, context.RequestAborted);
+        var root = RootOf(context, services.GetRequiredService<NodeSettings>());
+        var first = await services
+            .GetRequiredService<BoardDatabase>()
+            .ReadAsync(c => FirstPost.Of(c, [.. topics.Select(t => t.Id)]), cancel);
+        var posts = await services.GetRequiredService<PostReader>().Uncounted.FindAsync(first, Identity.Guest, cancel);
+        var now = services.GetRequiredService<TimeProvider>().GetUtcNow();
+        var details = posts.Values.ToLookup(post => post.Topic, post => WholePost.DetailsOf(post, now));
+        return new(id, new(root, path), title, [.. topics.Select(topic => EntryOf(topic, details[topic.Id].FirstOrDefault(), root))]);
+    }
+
+    /// <summary>The public URL of the board; without a setting, the URL of the request.</summary>
+    /// <exception cref="BadHttpRequestException">The request has no valid host name.</exception>
+    internal static Uri RootOf(HttpContext context, NodeSettings settings) =>
+        Uri.TryCreate(settings.Web.PublicUrl, UriKind.Absolute, out var url)
+        || Uri.TryCreate($"{context.Request.Scheme}://{context.Request.Host}", UriKind.Absolute, out url)
+            ? url
+            : throw new BadHttpRequestException("The host name of this request is not valid.");
 
     private static async Task<IResult> BoardAsync(
         HttpContext context,
         BoardSettingsReader board,
         TopicReader topics,
-        NodeSettings settings,
         CancellationToken cancel
     )
     {
-        var root = RootOf(context, settings);
         var recent = await topics.RecentAsync(Identity.Guest, null, TopicReader.PageSize, cancel);
-        return Atom(
-            root,
-            "",
-            BoardSettings.Subject,
-            board.Current.Title,
-            BoardDescription.Of(board.Current.Title, board.Current.Welcome),
-            DateTimeOffset.UnixEpoch,
-            await ItemsAsync(context, recent, root)
-        );
+        var feed = await OfTopicsAsync(context, BoardSettings.Subject, "", board.Current.Title, recent);
+        return feed with { Description = BoardDescription.Of(board.Current.Title, board.Current.Welcome) };
     }
 
     private static async Task<IResult> ChannelAsync(
@@ -51,23 +71,14 @@ public static class FeedEndpoints
         HttpContext context,
         ChannelReader channels,
         TopicReader topics,
-        NodeSettings settings,
         CancellationToken cancel
     )
     {
         if (await channels.FindAsync(slug, Identity.Guest, cancel) is not { } channel)
             return Results.NotFound();
-        var root = RootOf(context, settings);
         var recent = await topics.RecentAsync(channel.Id, Identity.Guest, null, TopicReader.PageSize, cancel, withSubchannels: true);
-        return Atom(
-            root,
-            $"/c/{channel.Slug}",
-            channel.Id,
-            channel.Title,
-            channel.Description,
-            channel.CreatedAt,
-            await ItemsAsync(context, recent, root)
-        );
+        var feed = await OfTopicsAsync(context, channel.Id, $"/c/{channel.Slug}", channel.Title, recent);
+        return feed with { Description = channel.Description, Began = channel.CreatedAt };
     }
 
     private static async Task<IResult> TopicAsync(
@@ -82,91 +93,28 @@ public static class FeedEndpoints
     {
         if (await topics.FindAsync(topic, Identity.Guest, cancel) is not { } found)
             return Results.NotFound();
-        var root = RootOf(context, settings);
+        var (root, now) = (RootOf(context, settings), time.GetUtcNow());
         var last = (await posts.Uncounted.PageAsync(found.Id, PageFrom.End, null, Identity.Guest, cancel)).Posts;
-        return Atom(
-            root,
-            $"/t/{found.Id}",
-            found.Id,
-            found.Title,
-            "",
-            found.CreatedAt,
-            last.Where(p => !p.IsDeleted)
-                .Reverse()
-                .Select(p => new SyndicationItem
-                {
-                    Id = IdOf(p.Id),
-                    Title = Plain(T["FeedPostIn", p.Byline, found.Title]),
-                    Content = SyndicationContent.CreateHtmlContent(FileAddress.Absolute(WholePost.HtmlOf(p, time.GetUtcNow()), root)),
-                    Authors = { Person(p.Writer) },
-                    Links = { SyndicationLink.CreateAlternateLink(new Uri(root, $"/t/{found.Id}?at={p.Id}#p-{p.Id}")) },
-                    PublishDate = p.CreatedAt,
-                    LastUpdatedTime = p.State.Edit?.At ?? p.CreatedAt,
-                })
-        );
+        var entries = last.Where(post => !post.IsDeleted).Reverse().Select(post => EntryOf(post, found, root, now));
+        return new Feed(found.Id, new(root, $"/t/{found.Id}"), found.Title, [.. entries]) { Began = found.CreatedAt };
     }
 
-    /// <summary>Each topic has the details of its first post.</summary>
-    private static async Task<IEnumerable<SyndicationItem>> ItemsAsync(HttpContext context, IReadOnlyList<TopicView> topics, Uri root)
-    {
-        var (services, cancel) = (context.RequestServices, context.RequestAborted);
-        var first = await services
-            .GetRequiredService<BoardDatabase>()
-            .ReadAsync(c => FirstPost.Of(c, [.. topics.Select(t => t.Id)]), cancel);
-        var posts = await services.GetRequiredService<PostReader>().Uncounted.FindAsync(first, Identity.Guest, cancel);
-        var now = services.GetRequiredService<TimeProvider>().GetUtcNow();
-        var details = posts.Values.ToLookup(post => post.Topic, post => WholePost.DetailsOf(post, now));
-        return topics.Select(topic => Item(topic, details[topic.Id].FirstOrDefault(), root));
-    }
-
-    private static SyndicationItem Item(TopicView topic, string? details, Uri root) =>
-        new()
+    private static FeedEntry EntryOf(TopicView topic, string? details, Uri root) =>
+        new(topic.Id, new(root, topic.Address), topic.Title, topic.Author, topic.CreatedAt, topic.LastActivity)
         {
-            Id = IdOf(topic.Id),
-            Title = Plain(topic.Title),
-            Summary = Plain((string.IsNullOrEmpty(details) ? "" : $"{details} · ") + T["FeedLastPost", topic.LastAuthor]),
-            Authors = { Person(topic.Author) },
-            Links = { SyndicationLink.CreateAlternateLink(new Uri(root, topic.Address)) },
-            PublishDate = topic.CreatedAt,
-            LastUpdatedTime = topic.LastActivity,
+            Summary = (string.IsNullOrEmpty(details) ? "" : $"{details} · ") + T["FeedLastPost", topic.LastAuthor],
         };
 
-    private static IResult Atom(
-        Uri root,
-        string address,
-        Guid id,
-        string title,
-        string description,
-        DateTimeOffset began,
-        IEnumerable<SyndicationItem> items
-    )
-    {
-        List<SyndicationItem> all = [.. items];
-        var feed = new SyndicationFeed(
-            title,
-            description,
-            new Uri(root, address),
-            IdOf(id),
-            all.Select(i => i.LastUpdatedTime).Append(began).Max()
+    private static FeedEntry EntryOf(PostView post, TopicView topic, Uri root, DateTimeOffset now) =>
+        new(
+            post.Id,
+            new(root, $"/t/{topic.Id}?at={post.Id}#p-{post.Id}"),
+            T["FeedPostIn", post.Byline, topic.Title],
+            post.Writer,
+            post.CreatedAt,
+            post.State.Edit?.At ?? post.CreatedAt
         )
         {
-            Items = all,
+            Html = FileAddress.Absolute(WholePost.HtmlOf(post, now), root),
         };
-        feed.Links.Add(SyndicationLink.CreateSelfLink(new Uri(root, address + "/feed"), "application/atom+xml"));
-        return PageTag.Document(XmlOutput.Of(new Atom10FeedFormatter(feed).WriteTo), "application/atom+xml; charset=utf-8");
-    }
-
-    /// <summary>The public URL of the board; without a setting, the URL of the request.</summary>
-    /// <exception cref="BadHttpRequestException">The request has no valid host name.</exception>
-    internal static Uri RootOf(HttpContext context, NodeSettings settings) =>
-        Uri.TryCreate(settings.Web.PublicUrl, UriKind.Absolute, out var url)
-        || Uri.TryCreate($"{context.Request.Scheme}://{context.Request.Host}", UriKind.Absolute, out url)
-            ? url
-            : throw new BadHttpRequestException("The host name of this request is not valid.");
-
-    private static string IdOf(Guid id) => $"urn:uuid:{id}";
-
-    private static TextSyndicationContent Plain(string text) => new(text, TextSyndicationContentKind.Plaintext);
-
-    private static SyndicationPerson Person(string name) => new() { Name = name };
 }

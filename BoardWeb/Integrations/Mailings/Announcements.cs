@@ -8,25 +8,30 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.Node.Database;
+using Connect.Node.Settings;
 using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Mailings;
 
-/// <summary>Emails by administrators to a group or to all members. <see cref="MailingScheduler"/> sends them.</summary>
+/// <summary>Emails by administrators to a group, to all members, or to the people of an imported forum.
+/// <see cref="MailingScheduler"/> sends them.</summary>
 public sealed class Announcements(
     BoardDatabase database,
     ChangeFeed feed,
     WriteBatcher writes,
     AccountCache accounts,
-    MailComposer composer
+    MailComposer composer,
+    NodeSettings settings
 )
 {
     /// <summary>The number of announcements in a list: the running ones, and then the latest.</summary>
     private const int MaxListed = 20;
 
-    private static readonly string End = $"""
-        SELECT MAX(e.state) FROM announcement e WHERE e.announcement_id = a.announcement_id AND e.state <> '{AnnouncementState.Begun}'
+    private const string FirstStates = $"('{AnnouncementState.Begun}', '{AnnouncementState.MoveBegun}')";
+
+    private const string End = $"""
+        SELECT MAX(e.state) FROM announcement e WHERE e.announcement_id = a.announcement_id AND e.state NOT IN {FirstStates}
         """;
 
     private readonly Cache<int, List<Announcement>> _listed = new(1, feed.Versions, (_, _) => feed.Versions.Of(CoreTables.Announcement));
@@ -65,16 +70,30 @@ public sealed class Announcements(
     }
 
     public Mailing MailingOf(Guid id, AnnouncementText text, IReadOnlyList<LetterFile>? files = null) =>
-        new(id, MailKind.Announcement, Subscription.Announcements, text.Group, (_, _) => Task.FromResult<Letter?>(LetterOf(text, files)));
+        new(id, MailKind.Announcement, Subscription.Announcements, text.Group, (_, _) => Task.FromResult<Letter?>(LetterOf(text, files)))
+        {
+            IsOfMove = text.IsOfMove,
+        };
 
     /// <summary>In the current language. It does not name the group, which can be hidden from its members.</summary>
-    public Letter LetterOf(AnnouncementText text, IReadOnlyList<LetterFile>? files = null) =>
-        new(text.Subject, T["Announce.Lead", composer.BoardName])
+    public Letter LetterOf(AnnouncementText text, IReadOnlyList<LetterFile>? files = null)
+    {
+        var letter = new Letter(text.Subject, T["Announce.Lead", composer.BoardName])
         {
             Items = [new LetterItem(text.Subject, null, null, text.Body) { IsOfBoard = true }],
             Because = T["Announce.Because", composer.BoardName],
             Files = files ?? [],
         };
+        if (!text.IsOfMove)
+            return letter;
+        return letter with
+        {
+            Lead = T["Moved.Lead", composer.BoardName, settings.MailLinksBegin()],
+            Items = [letter.Items[0] with { Title = null }],
+            Action = new(T["Letter.NewPassword"], "/reset"),
+            Because = T["Moved.Because", composer.BoardName],
+        };
+    }
 
     /// <summary>The id for a request. The same request has the same one on all nodes, so nobody gets the announcement twice.</summary>
     public static Guid IdOf(Guid author, string requestKey) =>
@@ -83,7 +102,8 @@ public sealed class Announcements(
     /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public Task<WriteResult> BeginAsync(Guid id, Guid author, AnnouncementText text, int recipients, params Guid[] files)
     {
-        object?[] values = [id, author, text.Group, text.Subject, text.Body, recipients, AnnouncementState.Begun];
+        var state = text.IsOfMove ? AnnouncementState.MoveBegun : AnnouncementState.Begun;
+        object?[] values = [id, author, text.Group, text.Subject, text.Body, recipients, state];
         return writes.WriteAsync(
             new(
                 next =>
@@ -126,11 +146,21 @@ public sealed class Announcements(
     private async Task<List<Announcement>> ReadAsync()
     {
         var rows = await database.ReadAsync(c =>
-            c.Query<(byte[] Id, byte[] Row, byte[] Author, string Subject, string Body, byte[]? Group, long Recipients, string? End)>(
+            c.Query<(
+                byte[] Id,
+                byte[] Row,
+                byte[] Author,
+                string Subject,
+                string Body,
+                byte[]? Group,
+                long Recipients,
+                string First,
+                string? End
+            )>(
                 $"""
                 SELECT a.announcement_id, a.id, a.author_id, a.subject, LEFT(a.body, {CoreTables.MaxBody}), a.group_id, a.recipients,
-                  ({End}) AS ended
-                FROM announcement a WHERE a.state = '{AnnouncementState.Begun}' AND {ValidId.Is("a.id")}
+                  a.state, ({End}) AS ended
+                FROM announcement a WHERE a.state IN {FirstStates} AND {ValidId.Is("a.id")}
                 ORDER BY ({End}) IS NULL DESC, a.id DESC LIMIT {MaxListed}
                 """
             )
@@ -141,7 +171,7 @@ public sealed class Announcements(
                     Ids.Of(r.Id),
                     Ids.Of(r.Row),
                     Ids.Of(r.Author),
-                    new(r.Subject, r.Body, Ids.OrNull(r.Group)),
+                    new(r.Subject, r.Body, Ids.OrNull(r.Group)) { IsOfMove = r.First == AnnouncementState.MoveBegun },
                     (int)r.Recipients,
                     r.End ?? AnnouncementState.Begun
                 ))

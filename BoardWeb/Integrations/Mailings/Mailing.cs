@@ -15,6 +15,13 @@ public sealed record Mailing(
     string Subscription,
     Guid? Group,
     Func<AccountView, CancellationToken, Task<Letter?>> WriteAsync
-);
+)
+{
+    /// <inheritdoc cref="AnnouncementText.IsOfMove"/>
+    public bool IsOfMove { get; init; }
+}
 
 public sealed record Recipient(AccountView Account, string Address);
+
+/// <param name="HasBounced">Only then can it be paused. That saves a query for each of thousands of people.</param>
+internal sealed record AccountAddress(Guid Account, string Address, bool HasBounced);

@@ -8,12 +8,14 @@ using Dapper;
 namespace Connect.BoardWeb.Integrations.Mailings;
 
 /// <summary>Who still gets a <see cref="Mailing"/>: members with a confirmed address that is not paused, who want this kind of email and
-/// have not got this one. Applicants and banned, closed or merged accounts are no members.</summary>
+/// have not got this one. Applicants and banned, closed or merged accounts are no members. The announcement of a move goes to
+/// the members among the <see cref="MovedPeople"/>.</summary>
 public sealed class MailingRecipients(
     BoardDatabase database,
     AccountReader accounts,
     GroupDirectory groups,
     PausedAddresses paused,
+    MovedPeople moved,
     TimeProvider time
 )
 {
@@ -22,6 +24,8 @@ public sealed class MailingRecipients(
     /// <summary>Their accounts, in the order of the ids. <see cref="FindAsync"/> checks each again when it is its turn.</summary>
     public async Task<List<Guid>> AllAsync(Mailing mailing, CancellationToken cancel)
     {
+        if (mailing.IsOfMove)
+            return await MovedAsync(mailing, cancel);
         var all = new List<Guid>();
         for (var after = Guid.Empty; await ReadAsync(mailing, ">", after, cancel) is [.., var last] page; after = last.Account)
             all.AddRange((await CheckAsync(mailing, page, cancel)).Select(recipient => recipient.Account.Id));
@@ -29,11 +33,23 @@ public sealed class MailingRecipients(
     }
 
     /// <summary>Null unless the account is a recipient now.</summary>
-    public async Task<Recipient?> FindAsync(Mailing mailing, Guid account, CancellationToken cancel) =>
-        await CheckAsync(mailing, await ReadAsync(mailing, "=", account, cancel), cancel) is [var only] ? only : null;
+    public async Task<Recipient?> FindAsync(Mailing mailing, Guid account, CancellationToken cancel)
+    {
+        var rows = mailing.IsOfMove ? await moved.OfAsync(account, cancel) : await ReadAsync(mailing, "=", account, cancel);
+        return await CheckAsync(mailing, rows, cancel) is [var only] ? only : null;
+    }
+
+    /// <summary>One account for each address.</summary>
+    private async Task<List<Guid>> MovedAsync(Mailing mailing, CancellationToken cancel)
+    {
+        var (all, addresses) = (new List<Guid>(), new HashSet<string>(StringComparer.OrdinalIgnoreCase));
+        foreach (var page in (await moved.AllAsync(cancel)).Chunk(ReadAtOnce))
+            all.AddRange((await CheckAsync(mailing, [.. page], cancel)).Where(to => addresses.Add(to.Address)).Select(to => to.Account.Id));
+        return all;
+    }
 
     /// <param name="comparison">How the accounts compare with <paramref name="account"/> in SQL: a constant, never input.</param>
-    private Task<List<Row>> ReadAsync(Mailing mailing, string comparison, Guid account, CancellationToken cancel)
+    private Task<List<AccountAddress>> ReadAsync(Mailing mailing, string comparison, Guid account, CancellationToken cancel)
     {
         var sql = $"""
             SELECT m.account_id, m.address, {ErasureSql.Exists("mail_pause p WHERE p.account_id = m.account_id")}
@@ -47,13 +63,13 @@ public sealed class MailingRecipients(
         return database.ReadAsync(
             c =>
                 c.Query<(byte[] Account, string Address, long HasBounced)>(sql, parameters)
-                    .Select(r => new Row(Ids.Of(r.Account), r.Address, r.HasBounced != 0))
+                    .Select(r => new AccountAddress(Ids.Of(r.Account), r.Address, r.HasBounced != 0))
                     .ToList(),
             cancel
         );
     }
 
-    private async Task<List<Recipient>> CheckAsync(Mailing mailing, List<Row> rows, CancellationToken cancel)
+    private async Task<List<Recipient>> CheckAsync(Mailing mailing, List<AccountAddress> rows, CancellationToken cancel)
     {
         var known = await groups.DecidedAsync(cancel);
         var addresses = rows.Where(row => MailRules.Fault(row.Address) is null)
@@ -70,7 +86,4 @@ public sealed class MailingRecipients(
         }
         return found;
     }
-
-    /// <param name="HasBounced">Only then can it be paused. That saves a query for each of thousands of people.</param>
-    private sealed record Row(Guid Account, string Address, bool HasBounced);
 }

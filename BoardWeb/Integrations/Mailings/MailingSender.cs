@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.Node.Tables;
+using MimeKit;
 
 namespace Connect.BoardWeb.Integrations.Mailings;
 
@@ -36,14 +37,7 @@ public sealed class MailingSender(
             due = await WriteAsync(mailing, account, cancel);
         if (due is not var (to, letter) || !await continues())
             return null;
-        using var message = await composer.MakeAsync(
-            letter with
-            {
-                Unsubscribe = subscriptions.LinkToEnd(account, mailing.Subscription, to.Address),
-            },
-            to.Account.Name,
-            to.Address
-        );
+        using var message = await MakeAsync(mailing, letter, account, to.Account.Name, to.Address);
         // Every node gives it the same id, so that mail programs can drop a repetition.
         message.MessageId = ids.Of($"{mailing.Subscription}-{mailing.Id:N}", to.Address);
         message.Headers["Precedence"] = "bulk";
@@ -51,6 +45,14 @@ public sealed class MailingSender(
         if (LoggedCallback.OutcomeOf(outcome) is { } logged)
             await RecordAsync((account, mailing.Id, logged));
         return outcome;
+    }
+
+    /// <summary>The email for one person. That of a move has no link to unsubscribe: no other email follows it, and it must
+    /// hold no token.</summary>
+    public Task<MimeMessage> MakeAsync(Mailing mailing, Letter letter, Guid account, string name, string address)
+    {
+        var link = mailing.IsOfMove ? null : subscriptions.LinkToEnd(account, mailing.Subscription, address);
+        return composer.MakeAsync(letter with { Unsubscribe = link }, name, address);
     }
 
     /// <summary>Writes the rows that the database did not accept. Call it before the recipients are read.</summary>

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Mailings;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
@@ -19,10 +20,13 @@ public sealed class AnnounceModel(
     GroupDirectory groups,
     AccountReader accounts,
     MailAddresses addresses,
-    MailComposer composer,
+    NodeSettings settings,
     MailSender sender
 ) : BoardPage
 {
+    /// <summary>The value of <see cref="To"/> for the people of an imported forum.</summary>
+    public const string Moved = "moved";
+
     private const string Address = "/admin/announcements";
 
     [BindProperty]
@@ -31,7 +35,8 @@ public sealed class AnnounceModel(
     [BindProperty]
     public string? Body { get; set; }
 
-    /// <summary>The id of a group; null for all members. It is a text, so that a wrong value cannot mean all members.</summary>
+    /// <summary>The id of a group, or <see cref="Moved"/>; null for all members. It is a text, so that a wrong value cannot mean all
+    /// members.</summary>
     [BindProperty]
     public string? To { get; set; }
 
@@ -47,6 +52,15 @@ public sealed class AnnounceModel(
 
     public bool IsSetUp => sender.IsSetUp;
 
+    public bool IsOfMove => To == Moved;
+
+    /// <summary>Why links in emails may not work for others; null if they do.</summary>
+    public string? LinkFault =>
+        LacksAddress || new Uri(settings.MailLinksBegin()).IsLoopback ? T["Moved.NoPublicAddress", settings.MailLinksBegin()] : null;
+
+    /// <summary>Null unless the form is valid.</summary>
+    public Letter? Preview { get; private set; }
+
     public IEnumerable<Group> Groups => groups.Known.All.Where(group => !group.IsDeleted);
 
     public List<AnnouncementProgress> Latest { get; private set; } = [];
@@ -59,23 +73,35 @@ public sealed class AnnounceModel(
     /// <summary>The address that has got the test email.</summary>
     public string? TestedAt { get; private set; }
 
-    public string NameOf(Guid? group) => group is { } id ? groups.Known.Find(id)?.Name ?? "…" : T["Announce.All"];
+    private bool LacksAddress => settings.Web.PublicUrl.Length == 0 && settings.Mail.BoardUrl.Length == 0;
+
+    public string RecipientsOf(AnnouncementText text) =>
+        text switch
+        {
+            { IsOfMove: true } => T["Moved.To"],
+            { Group: { } id } => groups.Known.Find(id)?.Name ?? "…",
+            _ => T["Announce.All"],
+        };
+
+    public async Task OnGetMoveAsync([FromServices] MoveText proposal, CancellationToken cancel)
+    {
+        var text = await proposal.ProposeAsync(cancel);
+        (To, Subject, Body) = (Moved, text.Subject, text.Body);
+        await PreviewAsync(text, cancel);
+    }
 
     public async Task<IActionResult> OnPostPreviewAsync(CancellationToken cancel) =>
         await CheckAsync(cancel) is null ? FormWithErrors() : Page();
 
-    public async Task<IActionResult> OnPostTestAsync([FromServices] MailSubscriptions subscriptions, CancellationToken cancel)
+    public async Task<IActionResult> OnPostTestAsync([FromServices] MailingSender mailings, CancellationToken cancel)
     {
         if (await CheckAsync(cancel) is not { } text)
             return FormWithErrors();
         var me = Me!.Value;
         if ((await addresses.OfAsync(me, cancel)).ConfirmedAddress is not { } address)
             return Refused(Refusal.Conflict(T["Announce.NoAddress"]));
-        var letter = announcements.LetterOf(text, await attachments.ReadAsync(Attachments, cancel)) with
-        {
-            Unsubscribe = subscriptions.LinkToEnd(me, Subscription.Announcements, address),
-        };
-        using var message = await composer.MakeAsync(letter, User.Identity!.Name!, address);
+        var letter = announcements.LetterOf(text, await attachments.ReadAsync(Attachments, cancel));
+        using var message = await mailings.MakeAsync(announcements.MailingOf(Guid.Empty, text), letter, me, User.Identity!.Name!, address);
         if (await sender.SendAsync(message, MailKind.Announcement, me, cancel) != MailOutcome.Sent)
             return Refused(Refusal.Conflict(T["Announce.TestFailed"]));
         TestedAt = address;
@@ -87,12 +113,16 @@ public sealed class AnnounceModel(
         if (await CheckAsync(cancel) is not { } text)
             return FormWithErrors();
         if (Recipients is not (> 0 and var count))
-            return Refused(Refusal.Conflict(T["Announce.Nobody"]));
+            return Refused(Refusal.Conflict(IsOfMove ? T["Moved.Nobody"] : T["Announce.Nobody"]));
+        // People get it only once, so wrong links could not be corrected.
+        if (IsOfMove && LacksAddress)
+            return Refused(Refusal.Conflict(T["Moved.NotSent"]));
         // The question sends the form again, but without its files.
         if (Chosen is [_, ..])
             return Refused(Refusal.Conflict(T["Announce.SendAgain"]));
+        var effect = T.Count("Announce.AskEffect", count, text.Subject);
         if (!IsConfirmed)
-            return Ask(new(T["Announce.Ask"], T.Count("Announce.AskEffect", count, text.Subject), T["Announce.Send"]));
+            return Ask(new(T["Announce.Ask"], IsOfMove ? $"{effect} {T["Moved.When"]}" : effect, T["Announce.Send"]));
         var files = Attachments.Select(file => file.Id).ToArray();
         var id = Announcements.IdOf(
             Me!.Value,
@@ -134,12 +164,18 @@ public sealed class AnnounceModel(
         AddError("", IsSetUp ? null : T["Announce.NotSetUp"]);
         AddError(nameof(Subject), PostRules.Title(Subject));
         AddError(nameof(Body), PostRules.Body(Body).Fault);
-        AddError(nameof(To), To is not null && group is null ? T["Announce.NoGroup"] : null);
+        AddError(nameof(To), To is not (null or Moved) && group is null ? T["Announce.NoGroup"] : null);
         await AttachAsync(cancel);
         if (!ModelState.IsValid)
             return null;
-        var text = new AnnouncementText(Subject!, Body!, group?.Id);
-        Recipients = (await recipients.AllAsync(announcements.MailingOf(Guid.Empty, text), cancel)).Count;
+        var text = new AnnouncementText(Subject!, Body!, group?.Id) { IsOfMove = IsOfMove };
+        await PreviewAsync(text, cancel);
         return text;
+    }
+
+    private async Task PreviewAsync(AnnouncementText text, CancellationToken cancel)
+    {
+        Preview = announcements.LetterOf(text);
+        Recipients = (await recipients.AllAsync(announcements.MailingOf(Guid.Empty, text), cancel)).Count;
     }
 }
