@@ -146,6 +146,7 @@ public static class Board
         LanguageAdminPage.Add(services);
         services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Pages/Accounts/_OwnLook.cshtml"));
         GuestPageCache.Add(services);
+        FeedSites.Add(services);
         services.AddSingleton<IGuestPageVersions, GuestPageVersions>();
         // Services stop in reverse order, so jobs end before the writer and the log of emails.
         services.AddSingleton<JobFailures>().AddSingleton<JobRunner>().AddHostedService(p => p.GetRequiredService<JobRunner>());
@@ -218,6 +219,7 @@ public static class Board
         app.Use(app.Services.GetRequiredService<RightsKeeper>().RunAsync);
         app.Use(app.Services.GetRequiredService<GrantReview>().DelayAsync);
         FrontViews.UseRouting(app);
+        app.UseCors();
         app.UseMiddleware<SignInSchemes>();
         app.UseAuthentication();
         app.UseMiddleware<AccountLanguageMiddleware>();

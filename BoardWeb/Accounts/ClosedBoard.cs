@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http.Extensions;
@@ -95,7 +96,7 @@ public sealed class ClosedBoard(BoardSettingsReader settings, ChangeFeed feed, S
         && TokenScopes.WhyLacking(program, TokenScopes.Reading) is null;
 
     private static bool IsFeed(HttpContext context) =>
-        context.GetEndpoint() is RouteEndpoint { RoutePattern.RawText: { } route } && route.EndsWith("/feed", StringComparison.Ordinal);
+        context.GetEndpoint() is RouteEndpoint { RoutePattern.RawText: { } route } && LanguageChoice.IsFeed(route);
 
     /// <summary>The answer depends on the reader and the kind of request, but not on whether the address names something.</summary>
     private static void Refuse(HttpContext context)

@@ -126,6 +126,10 @@ public static class LanguageChoice
             context.Response.Cookies.Append(Cookie, name, options);
     }
 
+    /// <summary>True if a path or a route is that of a feed, in any format.</summary>
+    public static bool IsFeed(string path) =>
+        path.EndsWith("/feed", StringComparison.Ordinal) || path.EndsWith("/feed.json", StringComparison.Ordinal);
+
     private static bool IsForPrograms(PathString path) =>
         path.StartsWithSegments("/api")
         || path.StartsWithSegments("/health")
@@ -135,11 +139,12 @@ public static class LanguageChoice
     /// <summary>True for pages, feeds and live streams. Styles, scripts and files are the same in all languages.</summary>
     private static bool DependsOnLanguage(HttpContext context) =>
         context.Response is { StatusCode: StatusCodes.Status304NotModified, ContentType: null }
-            ? context.Request.Path.Value!.EndsWith("/feed", StringComparison.Ordinal)
+            ? IsFeed(context.Request.Path.Value!)
             : context.Response.ContentType is { } type
                 && (
                     type.StartsWith("text/html", StringComparison.Ordinal)
                     || type.StartsWith("application/atom+xml", StringComparison.Ordinal)
+                    || type.StartsWith("application/feed+json", StringComparison.Ordinal)
                     || type.StartsWith("text/event-stream", StringComparison.Ordinal)
                 );
 

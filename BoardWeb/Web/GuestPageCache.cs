@@ -35,6 +35,7 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
         MediaTypeNames.Application.ProblemJson,
         MediaTypeNames.Application.Xml,
         "application/atom+xml",
+        "application/feed+json",
         MediaTypeNames.Image.Svg,
     ];
 

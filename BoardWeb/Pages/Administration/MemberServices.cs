@@ -19,6 +19,6 @@ internal static class MemberServices
         services.AddSingleton<MemberAddresses>().AddSingleton<AddressReads>().AddSingleton<PersonNotes>().AddSingleton<PersonWarnings>();
         services.AddSingleton<IMemberActions, StandingActions>();
         services.AddSingleton<Contributions>().AddSingleton<BoardGrowth>().AddSingleton<ChannelFiles>().AddSingleton<OpenWork>();
-        services.AddSingleton<IOpenWork, FailingWebhooks>().AddSingleton<FigureReader>();
+        services.AddSingleton<IOpenWork, FailingWebhooks>().AddSingleton<IOpenWork, UnannouncedMove>().AddSingleton<FigureReader>();
     }
 }
