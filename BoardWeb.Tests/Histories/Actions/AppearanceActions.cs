@@ -52,6 +52,13 @@ internal static class AppearanceActions
     }
 
     [Action(1)]
+    public static async Task ChangeFeedSites(Scene s)
+    {
+        s.Changes("/settings/feeds");
+        await s.SendAsync(s.Administrator, $"POST /settings/feeds", ("sites", $"site{s.Number(100)}.example"));
+    }
+
+    [Action(1)]
     public static async Task ChangeLinks(Scene s)
     {
         s.Changes("/");
