@@ -81,6 +81,8 @@ internal sealed class MoveReport(IOldForum forum, MoveOptions options, ForumMove
             output.WriteLine($"{Report.Pending:N0} batches had no copy on another node yet when they were saved.");
         foreach (var change in Tally.Entry)
             WrappedText.Write(output, change);
+        if (!options.IsDryRun && !move.IsStopped)
+            WrappedText.Write(output, $"After the last import, tell the people at {Board.TrimEnd('/')}{ForumChange.AnnouncingPage}");
         WrappedText.Write(output, Result());
         if (IsClosed && !move.IsStopped)
             WrappedText.Write(
