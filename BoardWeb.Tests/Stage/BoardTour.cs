@@ -54,6 +54,7 @@ public sealed partial class BoardTour(BoardNode node, string token, WebhookRecei
         "/moderation",
         "/moderation/log",
         "/moderation/words",
+        "/moderation/replies",
         "/groups",
         "/hooks",
         "/ops",

@@ -25,6 +25,8 @@ internal static class Things
         ["rides"] = ("channel", "slug", Has("kind", "rides")),
         ["topic"] = ("topic", "id", Any),
         ["hidden"] = ("topic", "id", Has("hidden")),
+        ["duplicate"] = ("topic", "id", Has("duplicate-of")),
+        ["savedReply"] = ("saved_reply", "id", Has("saved-reply")),
         ["idea"] = ("topic", "id", (s, row) => s.Rows.Decided(s.ChannelOf(row["id"]), "kind") == "ideas"),
         ["conversation"] = ("topic", "id", (s, row) => s.IsConversation(row["id"])),
         ["canvas"] = ("topic", "id", (s, row) => s.Rows.Decided(row["id"], "drawing").Contains("canvas", StringComparison.Ordinal)),

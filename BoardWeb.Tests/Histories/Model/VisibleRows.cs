@@ -65,6 +65,7 @@ internal sealed partial class VisibleRows
         ("idea_vote", (v, row) => v.IdeaVote(row)),
         ("topic_template", (v, row) => v.Contribution(row, v._sight.SeesChannel(row["channel_id"]))),
         ("edit_parent", (_, _) => null),
+        ("saved_reply", (v, row) => If(v._sight.Moderates || v.IsMine(row), row)),
         ("topic_tag", (v, row) => v.Contribution(row, v._sight.SeesTopic(row["topic_id"]))),
         ("drawing_edit", (v, row) => v.DrawingEdit(row)),
         ("post", (v, row) => v.Post(row)),
@@ -201,7 +202,7 @@ internal sealed partial class VisibleRows
             return SeesFile(id) || _linked.Contains(id);
         if (_rows.Decided(id, "group") != "")
             return property == "group-members" ? _sight.Moderates : _sight.SeesGroup(id);
-        return property == "word" ? _sight.Moderates : _sight.SeesPlace(id);
+        return property is "word" or "saved-reply" ? _sight.Moderates : _sight.SeesPlace(id);
     }
 
     /// <summary>The present title of a visible topic, and those until the reader last wrote there.</summary>

@@ -82,6 +82,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
                     "groupMember",
                     "idea-vote",
                     "poll",
+                    "saved-reply",
                     "topic-tag",
                     "topic-template",
                     "topic-views",

@@ -23,6 +23,7 @@ internal sealed partial class Rights
             "post" => OnPost(subject, property, value),
             "file" => property == "hidden" && HidesOrShows(subject, value),
             "invitation" => property == "invitation-used" ? UsedInvitation() is not null : Me.IsStaff,
+            _ when property == "saved-reply" => Me.IsStaff,
             _ when property == "board-block" => Me.Administers,
             _ when id == BoardState.Board => property == "board-invitations" ? Me.IsStaff : Me.Administers,
             _ when step.After.Groups.Contains(id) => OnGroup(id, property, value),
@@ -98,7 +99,7 @@ internal sealed partial class Rights
         {
             "title" => Renames(topic) || (value == "…" && LosesTitle(topic)),
             "idea-status" => ChangesTopic(topic) || IsAssigneeOf(topic),
-            "assignee" => ChangesTopic(topic),
+            "assignee" or "duplicate-of" => ChangesTopic(topic),
             "locked" or "pinned" or "hidden" or "posts-moved" or "merged-into" => ChangesTopic(topic),
             "timer-lock" or "timer-unpin" or "timer-answer" => ChangesTopic(topic),
             "channel" => ChangesTopic(topic) && Me.ModeratesChannel(value),

@@ -72,6 +72,7 @@ internal sealed partial class Rights(Step step)
             "post_revision" => Revises(row),
             "edit_parent" => step.Creates("post_revision", row["id"]),
             "topic_template" => Me.Administers,
+            "saved_reply" => Me.IsStaff,
             "idea_vote" => Me.Writes && (row["given"] == "0" || VotesFor(row["topic_id"])),
             "participant" => ChangesParticipant(row) || JoinsByMerge(row),
             "topic_tag" or "accepted_answer" => step.Creates("topic", row["topic_id"]) || Renames(Rows.Find("topic", row["topic_id"])),
