@@ -67,7 +67,7 @@ function follow(field, parameter, show) {
 /**
  * Makes a field a combobox. Enter keeps its meaning, unless a topic was chosen with the arrow keys.
  * @param {HTMLInputElement} field With an id, and with the name of the list in `data-suggest`.
- * @param {(address: string, option: HTMLElement) => void} [pick] Gets the chosen topic. Without it, the field searches, and the topic opens.
+ * @param {(address: string, option: HTMLElement) => void} [pick] Gets the chosen topic. Without it, the topic opens.
  */
 function suggest(field, pick) {
   const list = make('div', { id: `${field.id}-topics`, className: 'names', role: 'listbox', hidden: true });
