@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using AngleSharp.Html.Dom;
+using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Integrations.Mailings;
 using Connect.BoardWeb.Tests.Integrations.Archive.People;
 using Connect.BoardWeb.Tests.Integrations.Callbacks;
@@ -109,6 +110,30 @@ public sealed class MoveAnnouncementTests : IAsyncLifetime
         await Wait.UntilAsync(() => Task.FromResult(_stage.Sink.To("cleo@old.example").Count == 2), "the link has arrived");
         await Old.RedeemAsync(Regex.Match(_stage.Sink.To("cleo@old.example")[1].TextBody!, @"/reset\?code=(\S+)").Groups[1].Value);
         Assert.Equal("Cleo", await Old.SignInAsync("cleo@old.example", PlainBrowser.Password));
+    }
+
+    [Fact]
+    public async Task A_sender_that_is_stopped_during_an_email_causes_no_second_one()
+    {
+        await _stage.StartAsync("MariaDB");
+        List<string> addresses = [.. Enumerable.Range(0, 2 * MailingRound.AtOnce).Select(number => $"r{number}@old.example")];
+        foreach (var address in addresses)
+            await ImportAsync(address[..2], address);
+        using var owner = await OwnerAsync(_stage.Ring.B);
+        var first = A.Service<JobRunner>();
+        _stage.Sink.IsTooFast = () =>
+        {
+            _ = first.StopAsync(default);
+            return false;
+        };
+        await PressSendAsync(owner, await owner.GoAsync(ForumChange.AnnouncingPage));
+        await owner.SendAsync("#confirm", ("Confirmed", "true"));
+        await Wait.UntilAsync(() => Task.FromResult(first.ExecuteTask!.IsCompleted), "the first sender has ended");
+        Assert.InRange(Told.Count(), 1, MailingRound.AtOnce);
+
+        await CallbackStage.SeeAsync(_stage.Ring.B, "n2");
+        await ShowsAsync(owner, "Finished: 8 of 8 sent").WithJobAsync("announcements", _stage.Ring.B);
+        Assert.Equal(addresses, Told);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public static class AnnouncementState
 /// <param name="Group">Null for all members.</param>
 public sealed record AnnouncementText(string Subject, string Body, Guid? Group)
 {
-    /// <summary>It goes to the <see cref="MovedPeople"/> instead of members, and has no group.</summary>
+    /// <summary>It goes to the <see cref="MoveRecipients"/> instead of members, and has no group.</summary>
     public bool IsOfMove { get; init; }
 }
 

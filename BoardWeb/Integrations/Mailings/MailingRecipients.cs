@@ -9,13 +9,13 @@ namespace Connect.BoardWeb.Integrations.Mailings;
 
 /// <summary>Who still gets a <see cref="Mailing"/>: members with a confirmed address that is not paused, who want this kind of email and
 /// have not got this one. Applicants and banned, closed or merged accounts are no members. The announcement of a move goes to
-/// the members among the <see cref="MovedPeople"/>.</summary>
+/// the members among the <see cref="MoveRecipients"/>.</summary>
 public sealed class MailingRecipients(
     BoardDatabase database,
     AccountReader accounts,
     GroupDirectory groups,
     PausedAddresses paused,
-    MovedPeople moved,
+    MoveRecipients moved,
     TimeProvider time
 )
 {

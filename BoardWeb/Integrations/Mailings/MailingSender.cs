@@ -41,7 +41,8 @@ public sealed class MailingSender(
         // Every node gives it the same id, so that mail programs can drop a repetition.
         message.MessageId = ids.Of($"{mailing.Subscription}-{mailing.Id:N}", to.Address);
         message.Headers["Precedence"] = "bulk";
-        var outcome = await sender.SendAsync(message, mailing.Kind, account, cancel);
+        // A board that stops still reads the answer and records it, so that a restart tells nobody of a move twice.
+        var outcome = await sender.SendAsync(message, mailing.Kind, account, mailing.IsOfMove ? CancellationToken.None : cancel);
         if (LoggedCallback.OutcomeOf(outcome) is { } logged)
             await RecordAsync((account, mailing.Id, logged));
         return outcome;

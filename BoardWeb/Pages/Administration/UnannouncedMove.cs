@@ -7,7 +7,7 @@ using Dapper;
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>After an import, reminds administrators that its people have not been told of the move.</summary>
-public sealed class UnannouncedMove(BoardDatabase database, MovedPeople people, TimeProvider time) : IOpenWork
+public sealed class UnannouncedMove(BoardDatabase database, MoveRecipients people, TimeProvider time) : IOpenWork
 {
     /// <summary>Counted from the last import. An owner who sends no announcement is not reminded for ever.</summary>
     private static readonly TimeSpan Reminded = TimeSpan.FromDays(30);

@@ -12,7 +12,7 @@ namespace Connect.BoardWeb.Integrations.Mailings;
 /// The imported addresses that can still be told of a move. Several accounts can have one address, and a newer dump can give it to another
 /// account. So an address is left out if any account that has had it was told, has signed in here, or wants no announcements.
 /// </summary>
-public sealed class MovedPeople(BoardDatabase database)
+public sealed class MoveRecipients(BoardDatabase database)
 {
     /// <summary>The number of rows in one query, so that it meets its deadline.</summary>
     private const int ReadAtOnce = 2000;
