@@ -79,7 +79,7 @@ internal static class MailEndpoints
         services.AddSingleton<DigestSender>().AddProjection<OpenDigests>().AddJobs<DigestScheduler>();
         services.AddSingleton<MailChoices>().AddSingleton<ICallbackRoute, NotificationMails>();
         services.AddSingleton<MailSubscriptions>().AddSingleton<MailPace>().AddSingleton<PostMailer>().AddSingleton<FollowedPosts>();
-        services.AddSingleton<Announcements>().AddSingleton<AnnouncementFiles>().AddSingleton<MovedPeople>().AddSingleton<MoveText>();
+        services.AddSingleton<Announcements>().AddSingleton<AnnouncementFiles>().AddSingleton<MoveRecipients>().AddSingleton<MoveText>();
         services.AddSingleton<WeeklySummary>().AddSingleton<BestTopics>().AddSingleton<MailingRecipients>();
         services.AddSingleton<MailingSender>().AddSingleton<MailingRound>().AddJobs<MailingScheduler>();
         services.AddSingleton(CallbackDelays.Default).AddSingleton<CallbackLog>().AddSingleton<CallbackReader>();
