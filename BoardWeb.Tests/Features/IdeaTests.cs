@@ -94,10 +94,8 @@ public sealed class IdeaTests(MariaDbStage ring)
         Assert.Null((await sam.Browser.GoAsync("/")).QuerySelector("a[href='/assigned']"));
 
         var (topic, _) = await sam.TopicAsync(slug, "Leak");
-        await ada.Browser.GoAsync($"/idea/{topic}");
-        var refused = await ada.Browser.SendAsync("#assign", ("Assignee", "Nobody here"));
-        Assert.Contains("Nobody here", refused.QuerySelector("#assign .fault")!.TextContent);
-        var page = await ada.Browser.SendAsync("#assign", ("Assignee", sam.Name));
+        await ada.CallAsync($"PATCH topics/{topic}/idea", new { assignee = sam.Name });
+        var page = await sam.Browser.GoAsync($"/t/{topic}");
         Assert.Contains($"{sam.Name} takes care of it", page.QuerySelector(".idea-bar")!.TextContent);
         Assert.NotNull((await sam.Browser.GoAsync("/")).QuerySelector("a[href='/assigned']"));
         Assert.Equal(["Leak"], await sam.ListAsync("assigned", "title"));
@@ -111,7 +109,7 @@ public sealed class IdeaTests(MariaDbStage ring)
         Assert.Empty(await sam.ListAsync("assigned", "title"));
         await sam.ReplyAsync(topic, "It still leaks");
         await ada.ReplyAsync(topic, "Mine too");
-        Assert.Equal("Open", (await sam.Browser.GoAsync($"/t/{topic}")).QuerySelector(".idea-status")!.TextContent);
+        Assert.Equal("Open", (await sam.Browser.GoAsync($"/t/{topic}")).QuerySelector(".chip bdi")!.TextContent);
         Assert.Equal(["open"], await sam.ListAsync($"channels/{slug}/ideas?view=open", "status"));
         Assert.Empty(await sam.ListAsync($"channels/{slug}/ideas?view=done", "title"));
         Assert.Equal(["Leak"], await sam.ListAsync("assigned", "title"));
@@ -131,14 +129,15 @@ public sealed class IdeaTests(MariaDbStage ring)
         using var sam = await TestAccount.NewAsync(ring, ring.A);
         using var tom = await TestAccount.NewAsync(ring, ring.A);
         var (topic, _) = await tom.TopicAsync(await ChannelAsync(ada, "support"), "Leak");
-        var (call, link) = ($"PATCH topics/{topic}/idea", $".idea-bar a[href^='/idea/{topic}']");
+        var (call, link) = ($"PATCH topics/{topic}/idea", "[data-menu=status]");
         await sam.RefusedAsync(403, call, new { status = "done" });
         await ada.CallAsync(call, new { assignee = sam.Name });
 
         foreach (var reader in new[] { sam, tom, sam, tom, sam, tom })
             Assert.Equal(reader == sam, (await reader.Browser.GoAsync($"/t/{topic}")).QuerySelector(link) is not null);
-        Assert.Null((await sam.Browser.GoAsync($"/idea/{topic}")).QuerySelector("#assign, #take"));
-        Assert.Equal("Done", (await sam.Browser.SendAsync("#set-status", ("Status", "done"))).QuerySelector(".idea-status")!.TextContent);
+        Assert.Null((await sam.Browser.GoAsync($"/t/{topic}")).QuerySelector("[data-menu=assignee]"));
+        await sam.Browser.FollowAsync(link);
+        Assert.Equal("Done", (await sam.Browser.SendAsync("#choices", ("give", "done"))).QuerySelector(".chip bdi")!.TextContent);
         Assert.Contains("decision", await tom.ListAsync("notifications", "kind"));
         var made = await sam.CallAsync("POST tokens", new { label = "own", scopes = (string[])["read", "write"] });
         using var program = sam with { Api = ring.A.Client($"{made["token"]}"), Browser = new(ring.A.Url) };

@@ -39,8 +39,8 @@ public sealed class TagTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal(first, await PostAsync()); // after "Back"
 
         ann.Browser.MoveTo(ring.B.Url);
-        await ann.Browser.FollowAsync("nav.tags .meta");
-        await ann.Browser.SendAsync("main form", ("tags", $"{_x} C#"));
+        await ann.Browser.FollowAsync("nav.tags .chip");
+        await ann.Browser.SendAsync("#choices", ("take", $"{_x}cafe"));
         page = await ann.Browser.FollowAsync("nav.tags .tag");
         Assert.Equal($"{_x}-c#", Assert.Single(page.QuerySelectorAll("#topics .tag")).TextContent);
         Assert.Equal([$"{_x}-c# 1", $"{_x}Café 1"], await ListAsync(ann));
@@ -122,7 +122,7 @@ public sealed class TagTests(MariaDbStage ring, MySqlStage mysql)
         var own = await OpenAsync(ann, "general", $"{_x}shared");
 
         Assert.Equal([$"{_x}shared 1"], await ListAsync(ann));
-        foreach (var address in new[] { "/", "/tags", $"/tags?q={_x}", "/c/general/new", $"/topic-tags/{own}" })
+        foreach (var address in new[] { "/", "/tags", $"/tags?q={_x}", "/c/general/new", $"/triage?menu=tags&selected={own}&q={_x}" })
             Assert.DoesNotContain($"{_x}secret", (await ann.Browser.GoAsync(address)).Body!.InnerHtml);
         foreach (var name in new[] { "secret", "old", "merged", "gone" })
         {

@@ -300,7 +300,6 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         {
             await stage.A.StepAsync();
             Assert.Equal(shown, await bob.SeesAsync($"/t/{topic}", ".head a[href$='/settings']"));
-            Assert.Equal(shown, await bob.SeesAsync($"/t/{topic}", "a[href^='/topic-tags/']"));
             Assert.Equal(shown, await bob.SeesAsync($"/t/{topic}", ".accept-answer"));
             Assert.Equal(shown, await bob.SeesAsync($"/p/{reply}", "form#answer"));
             await ExpectFormsAsync(bob, shown);
@@ -308,14 +307,15 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
 
         async Task ExpectFormsAsync(Reader who, bool shown)
         {
-            Assert.Equal(shown, await who.SeesAsync($"/t/{topic}/settings", "a[href^='/topic-tags/']"));
-            foreach (var (path, input) in new[] { ($"/t/{topic}/settings", "Title"), ($"/topic-tags/{topic}", "tags") })
-            {
-                var page = await who.Browser.GoAsync(path);
-                Assert.Equal(HttpStatusCode.OK, who.Browser.Status);
-                Assert.Equal(shown, page.QuerySelector($"form [name='{input}']") is not null);
-                Assert.Equal(!shown, page.Body!.TextContent.Contains("This channel is archived.", StringComparison.Ordinal));
-            }
+            Assert.Equal(shown, await who.SeesAsync($"/t/{topic}", "[data-menu=tags]"));
+            var page = await who.Browser.GoAsync($"/t/{topic}/settings");
+            Assert.Equal(HttpStatusCode.OK, who.Browser.Status);
+            Assert.Equal(shown, page.QuerySelector("form [name='Title']") is not null);
+            Assert.Equal(!shown, page.Body!.TextContent.Contains("This channel is archived.", StringComparison.Ordinal));
+            await who.Browser.GoAsync($"/triage?menu=tags&selected={topic}");
+            page = await who.Browser.SendAsync("#choices", ("give", "old-teas"));
+            Assert.Equal(shown ? HttpStatusCode.OK : HttpStatusCode.Forbidden, who.Browser.Status);
+            Assert.Equal(!shown, page.QuerySelector("meta[name=refusal][content*='This channel is archived.']") is not null);
         }
     }
 

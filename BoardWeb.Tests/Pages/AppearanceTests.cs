@@ -201,7 +201,7 @@ public sealed class AppearanceTests : IAsyncLifetime
             Assert.Equal(HttpStatusCode.OK, _member.Status);
         }
         Assert.NotNull((await _member.GoAsync("/search?q=Hello")).QuerySelector(OwnSheet));
-        Assert.Null((await _member.GoAsync($"/topic-tags/{conversation}")).QuerySelector(OwnSheet));
+        Assert.Null((await _member.GoAsync($"/triage?menu=tags&selected={conversation}")).QuerySelector(OwnSheet));
         var topic = await _stage.TopicAsync();
         foreach (var place in new[] { topic, conversation })
         {

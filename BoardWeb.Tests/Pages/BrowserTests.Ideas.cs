@@ -55,7 +55,7 @@ public sealed partial class BrowserTests
         await ada.CallAsync($"PUT accounts/{voter.Id}/role", new { role = "administrator" });
         await page.GotoAsync($"/c/{slug}/settings#template");
         await CheckAsync("settings");
-        await page.GotoAsync($"/idea/{lights}#assign");
+        await page.GotoAsync($"/triage?menu=assignee&selected={lights}");
         await CheckAsync("triage");
         await page.GetByRole(AriaRole.Button, new() { Name = "Assign to me" }).ClickAsync();
         await ArriveAsync(page, "/t/");

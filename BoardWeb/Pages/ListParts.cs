@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Pages.Triage;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Web.Fragments;
 using Microsoft.AspNetCore.Html;
@@ -53,7 +54,8 @@ public static class ListParts
             overview.Here?.IsEmpty,
             overview.Unread.Conversations,
             overview.Unread.HasNext,
-            tabs
+            tabs,
+            MenuButton.MenusOfList(page.HttpContext, rows)
         );
         var here = overview.Here is { } people ? await services.GetRequiredService<HereHtml>().RenderAsync(people) : null;
         PageShape shape = new(list, [overview, rows, here], [cursor, own])
@@ -84,6 +86,7 @@ public static class ListParts
         bool? IsNobodyHere,
         int Conversations,
         bool HasNext,
-        object? Tabs
+        object? Tabs,
+        SequenceKey<ITopicMenu> Menus
     );
 }

@@ -11,7 +11,10 @@ public enum PageSlot
     /// <summary>Below the field for a text. The model is a <see cref="Forum.Composer"/>.</summary>
     Composer,
 
-    /// <summary>The model is a <see cref="Forum.TopicPage"/>.</summary>
+    /// <summary>One line with the state of a topic and its menus. The model is a <see cref="Forum.TopicPage"/>.</summary>
+    BelowTheTitle,
+
+    /// <summary>With the same model.</summary>
     AboveThePosts,
 
     /// <summary>At the top of the form for a reply, with the same model.</summary>

@@ -73,6 +73,7 @@ public sealed class PageTheme(BoardSettings board, ChannelColors colors, TopicDi
         "/drafts",
         "/bookmarks",
         "/files",
+        "/triage",
         "/f",
         "/p",
     ];

@@ -31,12 +31,13 @@ internal static class IdeaActions
     {
         var topic = AnyIdea(s);
         s.Changes([.. ListsOf(topic), "/assigned", "/api/v1/assigned", "/notifications"]);
+        var (assignee, status) = (s.Any<Person>().Id, s.OneOf("open", "planned", "done"));
         var call = s.Either(
             $"PATCH /api/v1/topics/{topic.Id}/idea",
-            $"POST /idea/{topic.Id}?handler=assign",
-            $"POST /idea/{topic.Id}?handler=status"
+            $"POST /triage?menu=assignee&selected={topic.Id}&give={assignee}",
+            $"POST /triage?menu=status&selected={topic.Id}&give={status}"
         );
-        return s.SendAsync(s.Moderator(), call, ("assignee", s.Any<Person>().Id), ("status", s.OneOf("open", "planned", "done")));
+        return s.SendAsync(s.Moderator(), call, ("assignee", assignee), ("status", status));
     }
 
     [Action(1)]

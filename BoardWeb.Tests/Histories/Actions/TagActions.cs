@@ -105,11 +105,8 @@ internal static class TagActions
 
     private static Person AuthorOrModerator(Scene s, Topic topic) => s.Writer(p => (p == topic.Author || p.Moderates) && topic.IsOpenTo(p));
 
-    private static Task<Answer> SetAsync(Scene s, Topic topic, string[] names)
-    {
-        var call = s.Either($"PUT /api/v1/topics/{topic.Id}/tags", $"POST /topic-tags/{topic.Id}");
-        return s.SendAsync(AuthorOrModerator(s, topic), call, ("tags", names));
-    }
+    private static Task<Answer> SetAsync(Scene s, Topic topic, string[] names) =>
+        s.SendAsync(AuthorOrModerator(s, topic), $"PUT /api/v1/topics/{topic.Id}/tags", ("tags", names));
 
     private static async Task RenameAsync(Scene s, string from, string to)
     {

@@ -34,10 +34,9 @@ public sealed class IdeaWriter(
     /// <summary>All members who read it can then vote, also those who may not reply.</summary>
     public static bool TakesVotes(TopicView topic, ChannelView? channel) => WhyNoVotes(topic, channel) is null;
 
-    /// <summary>Moderators can, and the assignee.</summary>
-    public bool MaySetStatus(ClaimsPrincipal user, TopicView topic) =>
-        user.May(IdeaKinds.SetStatus, topic)
-        || (Viewer.Of(user).IsNamedFor(IdeaKinds.SetStatus, topic, merged) && TokenScopes.WhyLacking(user, TokenScopes.Writing) is null);
+    /// <summary>Moderators can set the status, and the assignee.</summary>
+    public Refusal? WhyNotStatus(ClaimsPrincipal user, TopicView topic) =>
+        MaySetStatus(user, topic) && !topic.IsConversation ? null : Refusal.Forbidden(T["Ideas.OnlyAssignee"]);
 
     /// <summary>Repeating a call changes nothing. A vote can also be taken back after voting has ended.</summary>
     public async Task<Outcome> VoteAsync(ClaimsPrincipal user, Guid id, bool gives, CancellationToken cancel)
@@ -71,8 +70,8 @@ public sealed class IdeaWriter(
     {
         if (await topics.FindAsync(id, user, cancel) is not { } topic)
             return Refusal.NotFound(T["TopicNotFound"]);
-        if (!MaySetStatus(user, topic) || topic.IsConversation)
-            return Refusal.Forbidden(T["Ideas.OnlyAssignee"]);
+        if (WhyNotStatus(user, topic) is { } refusal)
+            return refusal;
         if (await channels.FindAsync(topic.Channel, user, cancel) is not { } channel || !IdeaChannels.Is(channel.Kind))
             return OtherChannel;
         if (TopicRules.WhyFrozen(channel, user) is { } frozen)
@@ -129,6 +128,10 @@ public sealed class IdeaWriter(
             _ when channel is { IsArchived: true } => T["Ideas.NoVotesArchived"],
             _ => null,
         };
+
+    private bool MaySetStatus(ClaimsPrincipal user, TopicView topic) =>
+        user.May(IdeaKinds.SetStatus, topic)
+        || (Viewer.Of(user).IsNamedFor(IdeaKinds.SetStatus, topic, merged) && TokenScopes.WhyLacking(user, TokenScopes.Writing) is null);
 
     private async Task<Guid?> FindPersonAsync(string name, CancellationToken cancel) =>
         await accounts.FindAsync((await people.FindAsync([name], cancel)).People ?? [], cancel) is [{ IsClosed: false } account]

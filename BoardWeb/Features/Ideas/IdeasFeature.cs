@@ -4,6 +4,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
+using Connect.BoardWeb.Pages.Triage;
 using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
@@ -29,9 +30,11 @@ internal sealed class IdeasFeature : Feature
         services.AddSingleton<TopicTemplates>().AddSingleton<ITopicTemplates>(p => p.GetRequiredService<TopicTemplates>());
         services.AddSingleton<IReturningWords>(p => p.GetRequiredService<TopicTemplates>());
 
+        services.AddSingleton<StatusMenu>().AddSingleton<ITopicMenu>(p => p.GetRequiredService<StatusMenu>());
+        services.AddSingleton<AssigneeMenu>().AddSingleton<ITopicMenu>(p => p.GetRequiredService<AssigneeMenu>());
         services.AddSingleton(new PagePart(PageSlot.ChannelSettings, "/Features/Ideas/_ChannelRows.cshtml"));
         services.AddSingleton(
-            new PagePart(PageSlot.AboveThePosts, "/Features/Ideas/_IdeaBar.cshtml")
+            new PagePart(PageSlot.BelowTheTitle, "/Features/Ideas/_IdeaBar.cshtml")
             {
                 Applies = (model, _) => model is TopicPage page && Idea.Of(page.Topic) is not null,
             }

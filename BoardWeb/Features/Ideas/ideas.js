@@ -3,8 +3,9 @@
 /** @type {typeof import('../../wwwroot/js/request.js')} */
 const { request, showRefusal } = await import(`${document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href')}`);
 
-document.querySelector('.ideas, .idea-bar')?.addEventListener('submit', async event => {
+document.addEventListener('submit', async event => {
   const form = /** @type {HTMLFormElement} */ (event.target);
+  if (!form.querySelector('.idea-votes')) return;
   event.preventDefault();
   if (form.ariaBusy) return;
   form.ariaBusy = 'true';

@@ -87,6 +87,15 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
         );
     }
 
+    /// <summary>The tags of public topics and of this channel. What the user knows from other places, or as a moderator, must not get
+    /// onto a topic without being typed.</summary>
+    public async Task<VisibleTags> SharedWithAsync(Guid channel, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var table = await topics.CurrentAsync(cancel);
+        return tags.KnownTo(Viewer.Of(user) with { IsModerator = false, Channels = default })
+            .Where(topic => topic.Channel == channel || table.Shows(Viewer.Guest, topic));
+    }
+
     private static Refusal Invalid(string fault) => Refusal.Invalid(Field, fault);
 
     private static NewRow Row(Guid id, Guid topic, Guid author, TagName name, Guid after, bool given) =>
@@ -117,14 +126,5 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
         foreach (var name in typed)
             names.Add((await known.FindAsync(name.Id, cancel))?.Name ?? name);
         return [.. names.DistinctBy(name => name.Id)];
-    }
-
-    /// <summary>The tags of public topics and of this channel. What the user knows from other places, or as a moderator, must not get
-    /// onto a topic without being typed.</summary>
-    private async Task<VisibleTags> SharedWithAsync(Guid channel, ClaimsPrincipal user, CancellationToken cancel)
-    {
-        var table = await topics.CurrentAsync(cancel);
-        return tags.KnownTo(Viewer.Of(user) with { IsModerator = false, Channels = default })
-            .Where(topic => topic.Channel == channel || table.Shows(Viewer.Guest, topic));
     }
 }

@@ -107,7 +107,7 @@ public sealed record TopicFrame
             {
                 key = (key, part.View);
             }
-            else if (part.Slot is PageSlot.AboveThePosts or PageSlot.AboveTheReply && part.Applies(page, user))
+            else if (part.Slot is PageSlot.BelowTheTitle or PageSlot.AboveThePosts or PageSlot.AboveTheReply && part.Applies(page, user))
             {
                 key = (key, part.View, part.ShapeInTopic?.Invoke(page, user));
                 isOfTopic |= part.ShapeInTopic is null;

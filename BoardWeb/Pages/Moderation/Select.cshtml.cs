@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Pages.Triage;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Search;
 using Microsoft.AspNetCore.Mvc;
@@ -15,8 +16,14 @@ public sealed record Choice(Guid Id, string Text, string Author, DateTimeOffset 
 /// <summary>The latest topics of the board or of a channel, or the latest posts of a topic or a person, to act on several at
 /// once.</summary>
 [Needs(nameof(Right.SelectAcrossBoard))]
-public sealed class SelectModel(TopicReader topics, PostReader posts, ChannelReader channels, AccountReader accounts, BoardSearch search)
-    : SelectionPage
+public sealed class SelectModel(
+    TopicReader topics,
+    PostReader posts,
+    ChannelReader channels,
+    AccountReader accounts,
+    BoardSearch search,
+    IEnumerable<ITopicPart> parts
+) : SelectionPage
 {
     private const int PageSize = 50;
 
@@ -28,6 +35,10 @@ public sealed class SelectModel(TopicReader topics, PostReader posts, ChannelRea
 
     [FromQuery]
     public Guid? Person { get; set; }
+
+    /// <summary>The topics that were selected in another list.</summary>
+    [FromQuery]
+    public List<Guid> Only { get; set; } = [];
 
     [FromQuery]
     public Guid? Before { get; set; }
@@ -51,6 +62,7 @@ public sealed class SelectModel(TopicReader topics, PostReader posts, ChannelRea
         {
             ({ } topic, _) => LoadOfTopicAsync(topic, cancel),
             (_, { } person) => LoadOfPersonAsync(person, cancel),
+            _ when Only.Count > 0 => LoadChosenAsync(cancel),
             _ => LoadTopicsAsync(cancel),
         };
 
@@ -67,10 +79,22 @@ public sealed class SelectModel(TopicReader topics, PostReader posts, ChannelRea
         if (channel is not null && Before is null)
             found.InsertRange(0, await topics.PinnedAsync(channel.Id, User, cancel, withSubchannels: true));
         Place = channel is null ? null : (channel.Title, $"/c/{channel.Slug}");
+        await ShowAsync(found, cancel);
+        return true;
+    }
+
+    private async Task<bool> LoadChosenAsync(CancellationToken cancel)
+    {
+        await ShowAsync(await topics.FindAsync([.. Only.Distinct()], User, cancel), cancel);
+        return true;
+    }
+
+    private async Task ShowAsync(List<TopicView> found, CancellationToken cancel)
+    {
+        Menus = MenuButton.MenusFor(HttpContext, await parts.DescribeAsync(found, cancel));
         Items = found.ConvertAll(t => new Choice(t.Id, t.Title, t.Author, t.CreatedAt, t.Address, TopicBadges.Of(t, default)));
         Actions = [.. SelectionAction.OfTopics, SelectionAction.RemoveAuthors];
         Channels = await channels.AllAsync(User, cancel);
-        return true;
     }
 
     private async Task<bool> LoadOfTopicAsync(Guid id, CancellationToken cancel)

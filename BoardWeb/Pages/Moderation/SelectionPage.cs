@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Pages.Triage;
 using Connect.BoardWeb.Publishing;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Mvc;
@@ -55,6 +56,9 @@ public abstract class SelectionPage : BoardPage
     /// <summary>Those of <see cref="SelectionAction"/> that the page offers.</summary>
     public IReadOnlyList<string> Actions { get; protected set; } = [];
 
+    /// <summary>Each leads to a page with its choices.</summary>
+    public IReadOnlyList<ITopicMenu> Menus { get; protected set; } = [];
+
     /// <summary>The choices for a move.</summary>
     public IReadOnlyList<ChannelView> Channels { get; protected set; } = [];
 
@@ -83,7 +87,7 @@ public abstract class SelectionPage : BoardPage
     /// <summary>The address of this page of the list, with further parameters.</summary>
     public string AddressWith(params (string Name, object? Value)[] more)
     {
-        var kept = Request.Query.Where(p => p.Key is "channel" or "topic" or "person" or "before" or "after");
+        var kept = Request.Query.Where(p => p.Key is "channel" or "topic" or "person" or "only" or "before" or "after");
         var query = new QueryBuilder(kept);
         foreach (var (name, value) in more.Where(p => p.Value is not null))
             query.Add(name, $"{value}");

@@ -76,6 +76,9 @@ function go(address) {
   if (address) location.assign(address);
 }
 
+// Opens a menu of triage.js, if the page has it.
+const menu = key => () => document.querySelector(`[data-menu][aria-keyshortcuts=${key}]`)?.click();
+
 const actions = {
   j: () => move(1),
   k: () => move(-1),
@@ -84,6 +87,10 @@ const actions = {
   q: quote,
   l: like,
   e: () => write('a[href$="#edit"]'), // see compose.js
+  x: () => document.activeElement?.closest(rows)?.querySelector('.select-row')?.click(),
+  s: menu('s'),
+  a: menu('a'),
+  t: menu('t'),
   '/': search,
   u: unread,
   'g h': () => go('/'),
@@ -97,7 +104,7 @@ let before, since = 0;
 document.addEventListener('keydown', event => {
   if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing || event.defaultPrevented || dialog.open || !isOn()) return;
   if (event.timeStamp < ignoredUntil || (event.repeat && event.key !== 'j' && event.key !== 'k')) return;
-  const typing = event.target.closest('input, textarea, select, [contenteditable]');
+  const typing = event.target.closest('input:not(.select-row), textarea, select, [contenteditable]');
   // A dialog that was just closed keeps the focus for a moment.
   if (typing && !dialog.contains(typing)) return;
   const two = `${before} ${event.key}`;

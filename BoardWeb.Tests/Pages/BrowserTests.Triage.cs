@@ -1,0 +1,81 @@
+using Connect.BoardWeb.Tests.Features;
+using Connect.BoardWeb.Tests.Moderation;
+using Connect.BoardWeb.Tests.Reading;
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Pages;
+
+public sealed partial class BrowserTests
+{
+    [Fact]
+    public async Task A_moderator_gives_each_request_a_status_an_assignee_and_a_tag_with_five_keys_and_stays_in_the_list()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        using var mona = await Reader.NewAsync(ring, "moderator");
+        var (slug, tag) = (await IdeaTests.ChannelAsync(ada, "support"), $"t{PageTests.Unique()}");
+        List<Guid> topics = [];
+        foreach (var number in Enumerable.Range(0, 6))
+            topics.Add((await sam.TopicAsync(slug, $"Question {number}")).Topic);
+        var page = await OpenAsReaderAsync(mona, new());
+        await using var context = page.Context;
+        await OpenWithMenusAsync($"/c/{slug}");
+        await page.EvaluateAsync("self.keys = 0; onkeydown = e => { keys += e.key.length > 1 || e.target.role !== 'combobox'; }; 0");
+
+        // "Done" takes a request off this list.
+        string[] statuses = ["planned", "done", "declined"];
+        foreach (var status in statuses)
+            await KeysAsync(page, $"js{status[..3]}{{Tab}}{ada.Name}{{Tab}}{tag}{{Enter}}");
+        Assert.Equal(statuses.Length * 5, await page.EvaluateAsync<int>("keys"));
+        await Assertions.Expect(page.Locator($"#t-{topics[0]} .tag")).ToHaveTextAsync(tag);
+        await Wait.UntilAsync(async () => (await ada.ListAsync($"tags/{tag}/topics", "id")).Count == statuses.Length, "all have the tag");
+        foreach (var (topic, status) in topics.Zip(statuses))
+        {
+            var idea = await ada.CallAsync($"GET topics/{topic}/idea");
+            Assert.Equal((status, ada.Name), ($"{idea["status"]}", $"{idea["assignee"]!["name"]}"));
+        }
+        await Assertions.Expect(page.Locator(".finished .title")).ToBeFocusedAsync();
+
+        await KeysAsync(page, "jxjxsnever{Enter}");
+        await Assertions.Expect(page.Locator("#triage [role=alert]")).ToContainTextAsync("“Question 3”, “Question 4”: Choose one of");
+        await KeysAsync(page, "swait{Enter}");
+        await Assertions.Expect(page.Locator(".finished .select-row:checked")).ToHaveCountAsync(2);
+        await Assertions.Expect(page.Locator(".topic .title")).ToHaveTextAsync(["Question 0", "Question 3", "Question 4", "Question 5"]);
+        await Assertions.Expect(page.Locator("#triage [role=alert]")).ToHaveCountAsync(0);
+        await Assertions.Expect(page.Locator($"#t-{topics[4]} .title")).ToBeFocusedAsync();
+        Assert.True(await page.EvaluateAsync<bool>("'keys' in self"));
+        await KeysAsync(page, "a");
+        await CheckMenuAsync("list");
+        await KeysAsync(page, "{Escape}");
+        await page.SetViewportSizeAsync(360, 700);
+        await page.Locator("[data-menu=assignee]").ClickAsync();
+        await CheckMenuAsync("list-phone");
+
+        await OpenWithMenusAsync($"/t/{topics[0]}");
+        await page.Locator("[data-menu=assignee]").ClickAsync();
+        await CheckMenuAsync("topic-phone");
+        await page.GetByRole(AriaRole.Option, new() { Name = "Assign to me" }).ClickAsync();
+        await Assertions.Expect(page.Locator("[data-menu=assignee]:focus")).ToContainTextAsync(mona.Name);
+        await page.SetViewportSizeAsync(1200, 620); //SHOT
+        await KeysAsync(page, "a"); //SHOT
+        await CheckMenuAsync("topic"); //SHOT
+        await page.GotoAsync($"/triage?menu=assignee&selected={topics[0]}"); //SHOT
+        await page.ScreenshotAsync(new() { Path = "/tmp/t2/shots/triage-plain.png" }); //SHOT
+
+        async Task OpenWithMenusAsync(string address)
+        {
+            await VisitAsync(page, address);
+            await page.EvaluateAsync("import(document.querySelector('script[src*=triage]').src).then(() => 0)");
+        }
+
+        async Task CheckMenuAsync(string name)
+        {
+            await Assertions.Expect(page.GetByRole(AriaRole.Option, new() { Name = "Assign to me" })).ToBeInViewportAsync();
+            await ShowAsync(page, $"triage-{name}", fullPage: false);
+            await page.ScreenshotAsync(new() { Path = $"/tmp/t2/shots/triage-{name}.png" }); //SHOT
+            Assert.Empty(await BarriersAsync(page, Wcag));
+            Assert.True(await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+        }
+    }
+}
