@@ -45,6 +45,8 @@ public static class ArchiveEndpoints
             .AddSingleton<IImportRule, ImportedParticipants>()
             .AddSingleton<IImportRule, ImportedPasswords>()
             .AddSingleton<IImportRule, ImportedAddresses>()
+            .AddSingleton<IImportRule, ImportedLogins>()
+            .AddSingleton<IImportRule, ImportedLevels>()
             .AddSingleton<IImportRule, ImportedReadMarks>()
             .AddSingleton<IImportRule, ImportedFiles>()
             .AddSingleton<IImportRule, ImportedParts>()

@@ -159,7 +159,8 @@ internal sealed class MoveReport(IOldForum forum, MoveOptions options, ForumMove
             ["badOnes"] = Array(Report.BadOnes.Select(remark => Texts(("why", remark.Why)))),
         };
 
-    private static string NameOf(OldKind kind) => kind == OldKind.Person ? "people" : $"{kind.ToString().ToLowerInvariant()}s";
+    private static string NameOf(OldKind kind) =>
+        kind == OldKind.Person ? "people" : $"{JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString())}s";
 
     private static JsonArray Array(IEnumerable<JsonObject> items) => [.. items];
 

@@ -39,6 +39,10 @@ internal interface IOldForum
     /// <summary>Topics and private conversations.</summary>
     IEnumerable<OldTopic> Topics();
 
+    IEnumerable<OldSubscription> Subscriptions() => [];
+
+    IEnumerable<OldReply> SavedReplies() => [];
+
     /// <summary>The rows that are in none of the lists, such as posts without a topic, so that the counts add up.</summary>
     IEnumerable<OldRest> Rest();
 
@@ -80,6 +84,11 @@ internal enum OldKind
     Poll,
     Vote,
     Ban,
+    SignIn,
+    Subscription,
+    Template,
+    IdeaVote,
+    Assignment,
 }
 
 /// <summary>Rows of a dump that are left out.</summary>

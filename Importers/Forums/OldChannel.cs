@@ -23,6 +23,19 @@ internal sealed record OldChannel(string Key, string Title, OldAudience Readers)
     public OldAudience? Moderators { get; init; }
 
     public bool IsArchived { get; init; }
+
+    public OldPurpose Purpose { get; init; }
+
+    /// <summary>The text with which a new topic began, in the board's Markdown; empty if there is none.</summary>
+    public string Template { get; init; } = "";
+}
+
+/// <summary>Except for the first, the names are those of the board's kinds of channels.</summary>
+internal enum OldPurpose
+{
+    Topics,
+    Ideas,
+    Support,
 }
 
 internal enum OldLevel

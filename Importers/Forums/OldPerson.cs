@@ -1,3 +1,5 @@
+using Connect.Node.Moving;
+
 namespace Connect.Importers.Forums;
 
 internal enum OldRole
@@ -27,6 +29,11 @@ internal sealed record OldPerson(string Key, string Name, DateTimeOffset Joined)
 
     public bool IsMailConfirmed { get; init; }
 
+    /// <summary>The forum sent no more mail: the person had turned all of it off, or it bounced.</summary>
+    public bool IsMailStopped { get; init; }
+
+    public IReadOnlyList<OldSignIn> SignIns { get; init; } = [];
+
     /// <summary>Plain text.</summary>
     public string? About { get; init; }
 
@@ -34,6 +41,10 @@ internal sealed record OldPerson(string Key, string Name, DateTimeOffset Joined)
 
     public OldBan? Ban { get; init; }
 }
+
+/// <summary>An account at another site with which a person signed in.</summary>
+/// <param name="Subject">Its id at that site, which never changes. It is no name and no address.</param>
+internal sealed record OldSignIn(OldProvider Provider, string Subject);
 
 /// <param name="Until">Null if it does not end.</param>
 /// <param name="MayRead">The person could still sign in and read, but not write.</param>

@@ -34,6 +34,12 @@ internal sealed record OldTopic(string Key, string? Channel, string Title, DateT
     /// <summary>The key of the post that is its accepted answer.</summary>
     public string? Answer { get; init; }
 
+    /// <summary>The keys of the people who voted for it as an idea.</summary>
+    public IReadOnlyList<string> Voters { get; init; } = [];
+
+    /// <summary>The key of the person who takes care of it, if all its readers could see that.</summary>
+    public string? Assignee { get; init; }
+
     /// <summary>Further paths that led to it, such as those of a forum before this one.</summary>
     public IReadOnlyList<string> Paths { get; init; } = [];
 }

@@ -47,6 +47,8 @@ internal sealed class ForumIds(IOldForum forum, Func<string, string, Guid?> know
 
     public Guid Group(string key) => Derived(Beginning, "group", key);
 
+    public Guid SavedReply(string key) => Derived(Beginning, "saved reply", key);
+
     /// <summary>Also for a channel that is left out.</summary>
     public Guid Channel(string key) => Derived(Beginning, "channel", key);
 

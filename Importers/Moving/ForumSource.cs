@@ -115,7 +115,10 @@ internal sealed class ForumSource
         var links = new ForumLinks(_forum.Program, _options.OldUrl ?? _forum.Address, Ids, people, channels, _topics.Paths);
         var posts = new MovedPosts(Ids, links, _files, _tally);
         var places = channels.Objects().SelectMany(Closed.Of);
-        return people.Details(_files).Concat(places).Concat(_forum.Topics().SelectMany(topic => _topics.Objects(topic, posts)));
+        var topics = _forum.Topics().SelectMany(topic => _topics.Objects(topic, posts));
+        var subscriptions = new MovedSubscriptions(Ids, channels, _topics, _tally).Objects(_forum.Subscriptions());
+        var replies = new MovedTemplates(Ids, _tally).Of(_forum.SavedReplies(), links);
+        return people.Details(_files).Concat(places).Concat(topics).Concat(subscriptions).Concat(replies);
     }
 
     private void Warn()

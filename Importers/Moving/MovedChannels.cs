@@ -14,6 +14,7 @@ internal sealed class MovedChannels
     private const int MaxDepth = 32;
 
     private readonly ForumIds _ids;
+    private readonly MovedTemplates _templates;
     private readonly Dictionary<string, OldChannel> _old;
     private readonly OrderedDictionary<string, Planned> _channels = [];
     private readonly Dictionary<string, string> _bySlug = [];
@@ -32,6 +33,7 @@ internal sealed class MovedChannels
     )
     {
         (_ids, _old) = (ids, channels.ToDictionary(c => c.Key));
+        _templates = new(ids, tally);
         var (parents, present) = (channels.Select(c => c.Parent).ToHashSet(), board.Channels.Select(c => c.Id).ToHashSet());
         // One that an earlier import has created stays, because people can have used it here.
         List<OldChannel> kept =
@@ -39,6 +41,7 @@ internal sealed class MovedChannels
             .. channels.Where(c => !parents.Contains(c.Key) || topics.GetValueOrDefault(c.Key) > 0 || present.Contains(ids.Channel(c.Key))),
         ];
         tally.LeaveOut(OldKind.Channel, "headings without topics of their own", channels.Count - kept.Count);
+        tally.LeaveOut(OldKind.Template, "of headings", channels.Except(kept).Count(c => c.Template.Length > 0));
         var rights = new ChannelRights(kept, ids, people, groups, stored, options, tally);
         (Strays, Reopened) = (rights.Strays, rights.Reopened);
         foreach (var old in kept)
@@ -83,6 +86,9 @@ internal sealed class MovedChannels
 
     /// <param name="slug">The key of an <see cref="OldPlace.ChannelSlug"/>.</param>
     public string? KeyOfSlug(string slug) => _bySlug.GetValueOrDefault(slug);
+
+    /// <summary>True if the channel with this key is imported.</summary>
+    public bool Has(string key) => _channels.ContainsKey(key);
 
     /// <summary>The path of a channel; null if it is not imported.</summary>
     /// <param name="ifPrivate">The result for a channel that not everybody can read, because its path tells its name.</param>
@@ -139,6 +145,10 @@ internal sealed class MovedChannels
             yield return MovedObject.Decision(channel.Id, ChannelKinds.Place, $"{place + 1}", _ids.Forum);
             if (OldText.Line(channel.Old.Description, MaxValue) is { Length: > 0 } description)
                 yield return MovedObject.Decision(channel.Id, ChannelKinds.Description, description, _ids.Forum);
+            if (channel.Old.Purpose is not OldPurpose.Topics and var purpose)
+                yield return MovedObject.Decision(channel.Id, ChannelKinds.Kind, purpose.ToString().ToLowerInvariant(), _ids.Forum);
+            foreach (var item in _templates.Of(channel.Old, channel.Id))
+                yield return item;
         }
     }
 

@@ -132,17 +132,30 @@ internal sealed class MovedPeople
         }
     }
 
-    /// <summary>Passwords, addresses and profiles.</summary>
+    /// <summary>Passwords, sign-ins, addresses and profiles.</summary>
     public IEnumerable<MovedObject> Details(MovedFiles files)
     {
-        var (withoutPassword, badAddresses) = (0, 0);
+        var (withoutPassword, badAddresses, notMailed) = (0, 0, 0);
+        var signIns = new Dictionary<OldProvider, int>();
         foreach (var person in _forum.People())
         {
             var id = _ids.Account(person.Key)!.Value;
             if (person.Password is { } hash && OldPasswordHash.IsSupported(hash))
                 yield return MovedObject.About(id, "password", null, new() { ["account"] = id, ["passwordHash"] = hash });
-            else if (person.Role != OldRole.Inactive)
+            else if (person.Role != OldRole.Inactive && person.SignIns.Count == 0)
                 withoutPassword++;
+            foreach (var signIn in person.SignIns)
+            {
+                signIns[signIn.Provider] = signIns.GetValueOrDefault(signIn.Provider) + 1;
+                _tally.Import(OldKind.SignIn);
+                yield return Link(id, signIn);
+            }
+            // It precedes the address, so that an interrupted import leaves none that looks as if it were still mailed.
+            if (person.IsMailStopped)
+            {
+                notMailed++;
+                yield return NoAnnouncements(id);
+            }
             if (person.Mail?.Trim() is { Length: > 0 } address)
             {
                 if (MailAddressForm.IsValid(address))
@@ -167,6 +180,10 @@ internal sealed class MovedPeople
             if (!IsOnlyName(person) && _ids.Latest > id)
                 yield return ReadMark(id);
         }
+        foreach (var (provider, count) in signIns)
+            _tally.Note($"Sign-ins by {provider.Title}: {count:N0}. They work as soon as {provider.Title} is set up at /admin/sign-in.");
+        if (notMailed > 0)
+            _tally.Note($"People whom the forum did not mail any more: {notMailed:N0}. They get no announcements here.");
         if (withoutPassword > 0)
             _tally.Note(
                 $"People without a password that works here: {withoutPassword:N0}. They can claim their account by email or with a code."
@@ -177,7 +194,34 @@ internal sealed class MovedPeople
 
     /// <summary>The name of a guest or of a deleted account. Only a code from an administrator lets somebody in.</summary>
     private static bool IsOnlyName(OldPerson person) =>
-        person.Role == OldRole.Inactive && string.IsNullOrEmpty(person.Password) && string.IsNullOrWhiteSpace(person.Mail);
+        person is { Role: OldRole.Inactive, Password: null or "", SignIns.Count: 0 } && string.IsNullOrWhiteSpace(person.Mail);
+
+    private static MovedObject Link(Guid account, OldSignIn signIn) =>
+        MovedObject.About(
+            account,
+            "sign-in",
+            signIn.Provider.Name,
+            new()
+            {
+                ["account"] = account,
+                ["provider"] = signIn.Provider.Name,
+                ["subjectHash"] = Convert.ToBase64String(SubjectHash.Of(signIn.Provider.Site, signIn.Subject)),
+                ["linked"] = true,
+            }
+        );
+
+    private static MovedObject NoAnnouncements(Guid account) =>
+        MovedObject.About(
+            account,
+            "subscription",
+            null,
+            new()
+            {
+                ["account"] = account,
+                ["kind"] = "announcements",
+                ["enabled"] = false,
+            }
+        );
 
     /// <summary>What a person had read is not known. Without this, all posts since they joined would be unread.</summary>
     private MovedObject ReadMark(Guid account) =>

@@ -15,6 +15,8 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, F
     private static readonly Guid Conversations = new("00000000-0000-7000-8000-6d6573736167");
 
     private readonly List<Guid> _forModerators = [];
+    private readonly HashSet<string> _conversations = [];
+    private readonly MovedIdeas _ideas = new(ids, tally);
     private long _found,
         _done;
 
@@ -26,7 +28,7 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, F
 
     public bool HasUnknownAuthors { get; private set; }
 
-    public bool HasConversations { get; private set; }
+    public bool HasConversations => _conversations.Count > 0;
 
     public bool HasStaffPosts { get; private set; }
 
@@ -41,7 +43,8 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, F
         ids.Add(topic, TopicOf, now);
         var (own, staff) = (ids.Topic(topic.Key), ids.Topic(topic.Key + ForumIds.OfStaff));
         _forModerators.AddRange(new[] { topic.State == OldState.StaffOnly ? own : null, staff }.OfType<Guid>());
-        HasConversations |= topic.Channel is null && own is not null;
+        if (topic.Channel is null && own is not null)
+            _conversations.Add(topic.Key);
         if (topic.Channel is { } channel && (own ?? staff) is not null)
             InChannels[channel] = InChannels.GetValueOrDefault(channel) + 1;
         foreach (var path in own is null ? [] : topic.Paths)
@@ -69,6 +72,9 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, F
             return forms.FormOf(post) == PostForm.Apart ? topic.Key + ForumIds.OfStaff : topic.Key;
         }
     }
+
+    /// <summary>Ask after the first pass.</summary>
+    public bool IsConversation(string key) => _conversations.Contains(key);
 
     /// <summary>The audiences of the topics for moderators.</summary>
     public IEnumerable<MovedObject> Audiences() => _forModerators.Select(ForModerators);
@@ -119,6 +125,8 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, F
                 yield return item;
             earlier[post.Key] = form;
         }
+        foreach (var item in _ideas.Of(topic, topic.Channel is null ? null : own))
+            yield return item;
         if (
             topic is { Channel: not null, Answer: { } key }
             && earlier.GetValueOrDefault(key, PostForm.Apart) == PostForm.Plain
@@ -156,7 +164,7 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, F
         };
 
     /// <summary>The board ignores the signs that it does not allow in a tag, but a tag needs a letter, a digit or an emoji.</summary>
-    private static string? TagOf(string tag) =>
+    public static string? TagOf(string tag) =>
         OldText
             .Cut(OldText.Line(tag.Replace('/', ' ').Replace(',', ' '), 2 * CoreTables.MaxTagName), CoreTables.MaxTagName)
             .Replace(' ', '-')
@@ -165,7 +173,7 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, F
             ? name
             : null;
 
-    private static string TagKey(string tag) => tag.ToLowerInvariant().Replace('_', '-').Replace('.', '-');
+    public static string TagKey(string tag) => tag.ToLowerInvariant().Replace('_', '-').Replace('.', '-');
 
     private string? WhyNot(OldTopic topic) =>
         WhyNot(topic.State, topic)

@@ -76,7 +76,10 @@ public sealed class SignInSettings
         };
 
     /// <summary>The text under which links to people of an issuer are stored. Any authority can claim any issuer.</summary>
-    public string LinksOf(string issuer) => SeparateLinks != false && issuer.TrimEnd('/') != Site() ? $"{Site()}\n{issuer}" : issuer;
+    public string LinksOf(string issuer) => SeparateLinks != false && issuer.TrimEnd('/') != Site() ? OwnLinksOf(issuer) : issuer;
+
+    /// <summary>The same text, if no other authority may share these links.</summary>
+    public string OwnLinksOf(string issuer) => $"{Site()}\n{issuer}";
 
     /// <summary>Describes invalid values, for an operator.</summary>
     /// <param name="where">The path of these settings, like <c>web:signIn:0</c>.</param>

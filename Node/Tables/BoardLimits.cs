@@ -27,6 +27,14 @@ public static class BoardLimits
     /// <summary>The number of tags of a topic.</summary>
     public const int MaxTags = 10;
 
+    /// <summary>The template of a channel. It leaves most of a post to its author.</summary>
+    public const int MaxTemplate = 4000;
+
+    /// <summary>The number of saved replies, and the characters of each. The editor gets all of them at once.</summary>
+    public const int MaxSavedReplies = 200,
+        MaxReplyTitle = 100,
+        MaxReplyBody = 8000;
+
     /// <summary>The number of choices of a poll.</summary>
     public const int MaxChoices = 50;
 

@@ -8,6 +8,10 @@ public static partial class CoreTables
 {
     public const int MaxTagName = 50;
 
+    /// <summary>The ids of all tags lie between these, where no UUIDv7 of a topic does.</summary>
+    public static readonly Guid FirstTagId = new("00000074-6167-0000-0000-000000000000"),
+        LastTagId = new("00000074-6167-ffff-ffff-ffffffffffff");
+
     public static readonly Table TopicTag = new()
     {
         Name = "topic_tag",

@@ -1,6 +1,4 @@
 using System.Security.Claims;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
 using Connect.Node.Decisions;
@@ -35,7 +33,7 @@ public sealed record ExternalIdentity(string Provider, byte[] SubjectHash, strin
     public static ExternalIdentity Of(string provider, string issuer, string subject, params IEnumerable<string?> names) =>
         new(
             provider,
-            SHA256.HashData(Encoding.UTF8.GetBytes($"{issuer}\n{subject}")),
+            Node.Security.SubjectHash.Of(issuer, subject),
             names.Select(Propose).FirstOrDefault(n => n.Length > 0) ?? ""
         );
 

@@ -16,18 +16,24 @@ namespace Connect.BoardWeb.Accounts.External;
 public sealed record ExternalLogin(Guid Id, Guid Account, string Provider, byte[] SubjectHash, IReadOnlyList<string> Sharing, bool IsActive)
 {
     public DateTimeOffset LinkedAt => Uuid7.TimeOf(Id);
+
+    /// <summary>An import has written it, and nobody has signed in with it. <see cref="Provider"/> then names an
+    /// <see cref="Node.Moving.OldProvider"/>.</summary>
+    public bool IsImported { get; init; }
 }
 
 /// <summary>
 /// Links logins at other sites to accounts. The latest row for a login and account is valid. During a partition, a login can be linked to
-/// two accounts. Then the earlier link is used, and both accounts show a notice.
+/// two accounts. Then the earlier link is used, and both accounts show a notice. Rows of this board win over imported ones.
 /// </summary>
 public sealed class ExternalLogins(BoardDatabase database, Registration registration, WriteBatcher writes, NodeSettings settings)
 {
     /// <summary>The maximum number of links of an account.</summary>
     public const int MaxLinked = 20;
 
-    internal static readonly string IsLinked = $"l.linked AND {new RowOrder(CoreTables.ExternalLogin, "account_id").IsLatest("l")}";
+    private static readonly RowOrder Order = new(CoreTables.ExternalLogin, "account_id") { ImportsLose = true };
+
+    internal static readonly string IsLinked = $"l.linked AND {Order.IsLatest("l")}";
 
     /// <summary>The account that is linked to a login; null if there is none.</summary>
     public Task<Guid?> OwnerAsync(byte[] subjectHash, CancellationToken cancel) =>
@@ -38,11 +44,14 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
     public async Task<string> IssuerAsync(SignInSettings entry, string issuer, string subject, CancellationToken cancel)
     {
         var separate = entry.LinksOf(issuer);
-        if (entry.SeparateLinks is not null || separate == issuer)
+        if (entry.SeparateLinks == true || issuer.TrimEnd('/') == entry.Site())
             return separate;
         var links = await database.ReadAsync(c => Linked(c, [ExternalIdentity.Of(entry.Name, issuer, subject).SubjectHash]), cancel);
         if (links is not [var first, ..])
             return separate;
+        // An authority that only claims an issuer gets none of its imported links, whatever else it shares.
+        if (first.IsImported)
+            return entry.OwnLinksOf(issuer);
         var isOwn = first.Provider == entry.Name || EarlierProviders.Read(settings)?.Shares(entry, Uuid7.TimeOf(first.Id)) == true;
         return isOwn ? issuer : separate;
     }
@@ -76,7 +85,10 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
                                 mine.SubjectHash,
                                 [.. same.Where(l => l.Account != account).Select(l => l.Name)],
                                 same[0].Account == account
-                            );
+                            )
+                            {
+                                IsImported = mine.IsImported,
+                            };
                         }),
                 ];
             },
@@ -106,8 +118,27 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
             }
         );
 
-    /// <summary>All links of these logins, the earliest first.</summary>
-    private static List<(Guid Id, Guid Account, string Provider, byte[] SubjectHash, string Name)> Linked(
+    /// <summary>Replaces an imported link at its first use, so that no later import can remove it. Other links stay as they are.</summary>
+    public async Task AdoptAsync(Guid account, ExternalIdentity who, CancellationToken cancel)
+    {
+        if (await database.ReadAsync(c => Linked(c, [who.SubjectHash]), cancel) is not [{ IsImported: true }, ..])
+            return;
+        using var acting = Actors.OfProof(account).Begin();
+        try
+        {
+            // The account gets no new way in. A NewExternalLogin would tell its owner so by email.
+            await writes.WriteAsync(
+                new(next => [new NewRow(next(), CoreTables.ExternalLogin, [account, who.Provider, who.SubjectHash, true])])
+            );
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            // The next sign-in tries again.
+        }
+    }
+
+    /// <summary>All links of these logins: those of this board first, and then the earliest first.</summary>
+    private static List<(Guid Id, Guid Account, string Provider, byte[] SubjectHash, string Name, bool IsImported)> Linked(
         DbConnection connection,
         List<byte[]> subjects
     )
@@ -117,16 +148,18 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
         return connection
             .Query(
                 $"""
-                SELECT l.id, l.account_id, l.provider, l.subject_hash, {NameQueries.Shown("a")} AS name
+                SELECT l.id, l.node, l.account_id, l.provider, l.subject_hash, {NameQueries.Shown("a")} AS name
                 FROM external_login l LEFT JOIN account a ON a.id = l.account_id WHERE l.subject_hash IN @subjects AND {IsLinked}
-                  ORDER BY l.id LIMIT 200
+                  AND (l.node <> {ImportedRow.Origin} OR a.node = {ImportedRow.Origin})
+                ORDER BY l.node = {ImportedRow.Origin}, l.id LIMIT 200
                 """,
                 new { subjects }
             )
             .Select(r =>
             {
                 var (id, account) = (Ids.Of((byte[])r.id), Ids.Of((byte[])r.account_id));
-                return (id, account, (string)r.provider, (byte[])r.subject_hash, AccountName.DisplayName((string?)r.name, account));
+                var name = AccountName.DisplayName((string?)r.name, account);
+                return (id, account, (string)r.provider, (byte[])r.subject_hash, name, (long)r.node == ImportedRow.Origin);
             })
             .ToList();
     }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
 using Dapper;
@@ -22,13 +23,14 @@ public enum ProviderLink
 /// <summary>Reads the <see cref="ProviderLink"/> of accounts. It uses only rows, so a node without the provider agrees.</summary>
 internal static class ProviderLinks
 {
-    /// <summary>Accounts that need no link are left out.</summary>
+    /// <summary>Accounts that need no link are left out. An imported link counts after its first use, because no rule has admitted its
+    /// person before.</summary>
     public static Dictionary<Guid, ProviderLink> Of(DbConnection connection, IEnumerable<Guid> accounts, IEnumerable<ClaimRule> rules)
     {
         var sql = $"""
             SELECT a.id, CASE
-                WHEN EXISTS (SELECT 1 FROM external_login l
-                  WHERE l.account_id = a.id AND l.provider IN @names AND {ExternalLogins.IsLinked}) THEN {ProviderLink.Present:D}
+                WHEN EXISTS (SELECT 1 FROM external_login l WHERE l.account_id = a.id AND l.node <> {ImportedRow.Origin}
+                  AND l.provider IN @names AND {ExternalLogins.IsLinked}) THEN {ProviderLink.Present:D}
                 WHEN {HasSignInMethod} THEN {ProviderLink.Missing:D} ELSE {ProviderLink.Program:D} END
             FROM account a
             WHERE a.id IN @ids AND {ValidId.Is("a.id")} AND NOT {IsFounder} AND {NameQueries.IsOpen("a.id")}

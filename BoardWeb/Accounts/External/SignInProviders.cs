@@ -7,6 +7,7 @@ using AspNet.Security.OAuth.GitHub;
 using Connect.BoardWeb.Data.Settings;
 using Connect.Node;
 using Connect.Node.Decisions;
+using Connect.Node.Moving;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OAuth;
@@ -71,7 +72,11 @@ public sealed class SignInProviders(NodeSettings settings, BoardSettingsReader b
 
     /// <summary>The provider of this link is still in the settings, with the site that it had then.</summary>
     public bool Offers(ExternalLogin login) =>
-        Array.Exists(settings.Web.SignIn, entry => entry.Name == login.Provider && entry.KeepsLinkFrom(login.LinkedAt));
+        Array.Exists(settings.Web.SignIn, entry =>
+            login.IsImported
+                ? entry.Site() == OldProvider.Named(login.Provider)?.Site
+                : entry.Name == login.Provider && entry.KeepsLinkFrom(login.LinkedAt)
+        );
 
     /// <summary>The link signs in through a provider that the board requires, or will when that is set up again.</summary>
     public bool IsRequired(ExternalLogin login) =>

@@ -9,8 +9,8 @@ public static class AccountProperty
     /// row. The value is empty. It sorts before <see cref="DecisionProperty.Name"/>, which <see cref="NameQueries.Shown"/> needs.</summary>
     public const string Homonym = ProfileKinds.Homonym;
 
-    /// <summary>An import has changed its password or address. If the subject is the author: those of any accounts. The value is
-    /// empty.</summary>
+    /// <summary>An import has changed its password, address or links. If the subject is the author: those of any accounts. The value
+    /// is empty.</summary>
     public const string ImportedSignIn = CredentialKinds.ImportedSignIn;
 
     /// <summary>The account that it was merged into, as <see cref="DecisionProperty.IdText"/>; empty if that was undone.</summary>

@@ -111,7 +111,8 @@ internal static class Delegation
         $"""
             (EXISTS (SELECT 1 FROM login_key k WHERE k.account_id = a.id AND k.node <> {ImportedRow.Origin})
               OR EXISTS (SELECT 1 FROM passkey k WHERE k.account_id = a.id)
-              OR EXISTS (SELECT 1 FROM external_login k WHERE k.account_id = a.id) OR {IsFounder} OR {HasSession("")})
+              OR EXISTS (SELECT 1 FROM external_login k WHERE k.account_id = a.id AND k.node <> {ImportedRow.Origin})
+              OR {IsFounder} OR {HasSession("")})
             """;
 
     /// <summary>The accounts whose sessions can have begun with a token from this administrator as the password.</summary>

@@ -16,8 +16,7 @@ namespace Connect.BoardWeb.Features.Ideas;
 /// <summary>The template of a channel. It is too long for a decision, so the decision names a row with the text.</summary>
 public sealed class TopicTemplates(BoardDatabase database, DecisionReader decisions, WriteBatcher writes) : ITopicTemplates, IReturningWords
 {
-    /// <summary>Characters. It leaves most of a post to its author.</summary>
-    public const int MaxLength = 4000;
+    public const int MaxLength = BoardLimits.MaxTemplate;
 
     public static readonly Table Declaration = new()
     {

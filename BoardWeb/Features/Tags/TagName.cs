@@ -20,9 +20,8 @@ public sealed partial record TagName
     /// <summary>They join emoji, and shape Persian and Indic letters.</summary>
     private const string Joiners = "\u200C\u200D";
 
-    /// <summary>The ids of all tags lie between these, where no UUIDv7 of a topic does.</summary>
-    public static readonly Guid FirstId = new("00000074-6167-0000-0000-000000000000"),
-        LastId = new("00000074-6167-ffff-ffff-ffffffffffff");
+    public static readonly Guid FirstId = CoreTables.FirstTagId,
+        LastId = CoreTables.LastTagId;
 
     private const int PrefixBytes = 6;
 

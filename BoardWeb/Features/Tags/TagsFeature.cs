@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
@@ -24,6 +25,7 @@ internal sealed class TagsFeature : Feature
         services
             .AddSingleton<IReportedPart, ReportedTags>()
             .AddSingleton<IWebhookTags, WebhookTags>()
+            .AddSingleton<ITagIds, TagIds>()
             .AddSingleton<IUndoRule, TagUndoing>()
             .AddSingleton<IReturningWords, ReturningTags>();
         services.AddScoped<ISitePart, TagsInSite>();

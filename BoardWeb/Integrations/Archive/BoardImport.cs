@@ -149,6 +149,9 @@ public sealed class BoardImport(
         return new(missing.Count, known, refused, result);
     }
 
+    /// <inheritdoc cref="IImportRule.Completed"/>
+    public JsonElement Completed(string type, JsonElement item) => rules.FirstOrDefault(rule => rule.Type == type)?.Completed(item) ?? item;
+
     private ImportedRow Row(JsonElement item)
     {
         if (item.ValueKind != JsonValueKind.Object)
@@ -163,7 +166,7 @@ public sealed class BoardImport(
             throw new RefusedException("The time in 'id' is in the future.");
         try
         {
-            return ArchivedObject.Read(table, id, item);
+            return ArchivedObject.Read(table, id, Completed(type, item));
         }
         catch (FormatException e)
         {

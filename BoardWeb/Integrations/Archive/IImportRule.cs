@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text.Json;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Tables;
 
@@ -12,6 +13,10 @@ public interface IImportRule
     string Type { get; }
 
     Table Table { get; }
+
+    /// <summary>An object of <see cref="Type"/> with the fields that only the board can compute.</summary>
+    /// <exception cref="FormatException">The object is not valid. The message is shown to the user.</exception>
+    JsonElement Completed(JsonElement item) => item;
 
     /// <summary>The rows of <see cref="Table"/> that are not written. It is asked only if the request has new rows of that table.</summary>
     /// <param name="connection">To this node's server.</param>

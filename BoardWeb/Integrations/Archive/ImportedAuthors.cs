@@ -17,6 +17,8 @@ internal static class ImportedAuthors
     /// <summary>The number of names in one query: half of the accounts that it can find.</summary>
     private const int NamesAtOnce = 50;
 
+    private static readonly Table[] Credentials = [CoreTables.LoginKey, CoreTables.MailAddress, CoreTables.ExternalLogin];
+
     public static List<(Guid Account, string Property, string Value)> ToLog(
         DbConnection connection,
         List<ImportedRow> rows,
@@ -34,7 +36,7 @@ internal static class ImportedAuthors
         var groups = (added.Count == 0 ? [] : GroupNames.ByKey(connection).Select(g => g.Key)).ToHashSet();
         var imported = ImportedAmong(connection, [.. owners.SelectMany(o => o).Distinct()]);
         var authors = rows.Where(r => r.Table.Owner is not null).Select(r => r.IdIn(r.Table.Owner!)).Union(owners.SelectMany(o => o));
-        var opened = rows.Where(r => r.Table == CoreTables.LoginKey || r.Table == CoreTables.MailAddress).ToList();
+        var opened = rows.FindAll(r => Credentials.Contains(r.Table));
         var existing = opened.Select(r => r.IdIn("account_id")).Except(added.Select(r => r.Id)).ToList();
         var hasMessages = $"a.id IN (SELECT p.account_id FROM participant p WHERE p.node > {ImportedRow.Origin})";
         return

@@ -1,8 +1,6 @@
 using System.Data.Common;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Archive;
 
@@ -17,13 +15,7 @@ public sealed class ImportedReadMarks : IImportRule
     public IEnumerable<SkippedRow> Skip(DbConnection connection, IReadOnlyList<ImportedRow> rows)
     {
         var marks = rows.Where(r => r.Table == Table).ToList();
-        var own = connection
-            .Query<byte[]>(
-                $"SELECT id FROM account WHERE id IN @ids AND node <> {ImportedRow.Origin}",
-                new { ids = marks.Select(r => Ids.Bytes(r.IdIn("account_id"))) }
-            )
-            .Select(Ids.Of)
-            .ToHashSet();
+        var own = LocalAccounts.Among(connection, marks.Select(r => r.IdIn("account_id")));
         return from mark in marks
             where mark.IdIn("subject_id") != CoreTables.AllTopics || own.Contains(mark.IdIn("account_id"))
             select new SkippedRow(mark, "An import can only mark all topics as read, and only for an imported account.");

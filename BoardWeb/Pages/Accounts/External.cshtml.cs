@@ -113,6 +113,8 @@ public sealed class ExternalModel(
         account = await signIns.ApplyAsync(account, who, cancel);
         if (account.Link != ProviderLink.NotNeeded && signIns.WhyNot(who, account) is { } why)
             return Stopped(why, StatusCodes.Status403Forbidden);
+        if (!account.IsClosed)
+            await logins.AdoptAsync(owner, who, cancel);
         await sessions.BeginAsync(HttpContext, account);
         return LocalRedirect(SafeReturn(ReturnUrl));
     }
@@ -155,7 +157,7 @@ public sealed class ExternalModel(
             return Stopped(T["LinkedToOther", Site, name], StatusCodes.Status409Conflict);
         }
         var links = await logins.OfAsync(me, cancel);
-        if (links.Any(login => login.Provider == who.Provider && login.SubjectHash.AsSpan().SequenceEqual(who.SubjectHash)))
+        if (links.Any(login => !login.IsImported && login.Provider == who.Provider && login.SubjectHash.SequenceEqual(who.SubjectHash)))
             return LocalRedirect(next);
         return links.Count >= ExternalLogins.MaxLinked
             ? Stopped(T["TooManyLinks", ExternalLogins.MaxLinked], StatusCodes.Status409Conflict)

@@ -80,6 +80,7 @@ internal sealed class DiscourseCategories
             Slug = row.Text("slug") is { Length: > 0 } slug ? Uri.UnescapeDataString(slug) : null,
             Parent = row.Text("parent_category_id"),
             Description = PlainText.OfHtml(row.Key("description")),
+            Template = row.Text("topic_template") is { Length: > 0 } text ? DiscourseMarkup.Convert(text, false, new NoLinks()) : "",
             Openers = Writers(Create),
             Writers = Writers(Reply),
             Moderators = _site.IsOn("enable_category_group_moderation") ? ModeratorsOf(key) : null,

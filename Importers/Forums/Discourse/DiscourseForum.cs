@@ -37,7 +37,11 @@ internal sealed class DiscourseForum : IOldForum
             "user_passwords",
             "user_profiles",
             "user_second_factors",
+            "user_stats",
             DiscourseWords.Table,
+            .. DiscourseIdeas.Tables,
+            .. DiscourseSignIns.Tables,
+            .. DiscourseSubscriptions.Tables,
         ]
     );
 
@@ -46,6 +50,7 @@ internal sealed class DiscourseForum : IOldForum
     private readonly DiscoursePeople _people;
     private readonly DiscourseCategories _categories;
     private readonly DiscourseTopics _topics;
+    private readonly DiscourseIdeas _ideas;
     private readonly DiscourseWords _words;
     private readonly ShownTexts _shown;
 
@@ -56,6 +61,7 @@ internal sealed class DiscourseForum : IOldForum
         var uploads = new DiscourseUploads(_site);
         _people = new(_site, uploads);
         _categories = new(_site, _people);
+        _ideas = new(_site, _categories);
         _words = new(_site);
         _shown = new(_words.Hidden, hasEmoji: true);
         _topics = new(_site, _people, _categories, new DiscoursePosts(_site, _people, uploads, _words.Hidden));
@@ -89,11 +95,17 @@ internal sealed class DiscourseForum : IOldForum
 
     public IEnumerable<OldGroup> Groups() => _people.Groups(_categories.UsedGroups);
 
-    public IEnumerable<OldChannel> Channels() => _categories.All.Select(_shown.Of);
+    public IEnumerable<OldChannel> Channels() => _categories.All.Select(_ideas.Of).Select(_shown.Of);
 
-    public IEnumerable<OldTopic> Topics() => _topics.All().Select(_shown.Of);
+    public IEnumerable<OldTopic> Topics() => _topics.All().Select(_ideas.Of).Select(_shown.Of);
 
-    public IEnumerable<OldRest> Rest() => _people.Rest(_categories.UsedGroups).Concat(_topics.Rest()).Where(rest => rest.Count > 0);
+    public IEnumerable<OldSubscription> Subscriptions() => new DiscourseSubscriptions(_site, _topics.PublicTags).All();
 
-    public IEnumerable<string> Notes() => _categories.Notes.Concat(_people.Notes()).Concat(_topics.Notes()).Concat(_words.Notes);
+    public IEnumerable<OldReply> SavedReplies() => DiscourseTemplates.All(_site, _categories.All, Topics());
+
+    public IEnumerable<OldRest> Rest() =>
+        _people.Rest(_categories.UsedGroups).Concat(_topics.Rest()).Concat(_ideas.Rest(Topics())).Where(rest => rest.Count > 0);
+
+    public IEnumerable<string> Notes() =>
+        [.. _categories.Notes, .. _people.Notes(), .. _topics.Notes(), .. _ideas.Notes(), .. _words.Notes];
 }

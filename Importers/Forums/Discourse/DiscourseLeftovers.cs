@@ -15,20 +15,20 @@ internal static class DiscourseLeftovers
         optimized_images optimized_videos upload_references post_uploads user_uploads user_avatars post_hotlinked_media topic_thumbnails
         incoming_links incoming_domains incoming_referers topic_links topic_link_clicks post_replies quoted_posts group_mentions
         post_timings post_stats post_action_types topic_views topic_view_stats top_topics topic_hot_scores category_featured_*
-        category_tag_stats directory_items directory_columns user_stats user_visits user_profile_views user_actions given_daily_likes
+        category_tag_stats directory_items directory_columns !user_stats user_visits user_profile_views user_actions given_daily_likes
         badge_posts problem_check_trackers admin_notices shelved_notifications reviewable_claimed_topics moved_posts user_exports
         web_hook_events web_hook_events_daily_aggregates web_hook_event_types redelivering_webhook_events theme_modifier_sets
         theme_settings_migrations ai_*_embeddings* ai_api_* classification_results inferred_concept* gamification_scores
         discourse_automation_stats discourse_automation_pending_* discourse_post_event_calendar_event_dates onceoff_logs
-        watched_word_groups
+        watched_word_groups topic_voting_topic_vote_count discourse_voting_topic_vote_count
         """,
         lost: """
         edit history = post_revisions versions
         bookmarks = bookmarks
         drafts = drafts
         badges = badges badge_groupings badge_types user_badges
-        what people have read and follow = topic_users category_users tag_users topic_groups dismissed_topic_users linked_topics
-            group_category_notification_defaults group_tag_notification_defaults
+        what people have read = topic_groups dismissed_topic_users linked_topics
+        what new members of groups follow = group_category_notification_defaults group_tag_notification_defaults
         followed and ignored people = ignored_users muted_users allowed_pm_users user_followers
         notifications = notifications
         people's preferences = !user_options user_notification_schedules do_not_disturb_timings user_statuses push_subscriptions
@@ -36,7 +36,7 @@ internal static class DiscourseLeftovers
         custom fields = user_fields user_field_options user_custom_fields post_custom_fields group_custom_fields post_details
         chat = !chat_messages chat_* user_chat_* direct_message_* incoming_chat_webhooks
         reactions = discourse_reactions_* retorts
-        votes on topics and posts = topic_voting_* discourse_voting_* post_voting_* question_answer_votes
+        votes on posts = post_voting_* question_answer_votes
         comments of an old version of Post Voting = question_answer_comments
         reports, and posts that wait for approval = !reviewables reviewable_* flags queued_posts
         the log of staff actions = !user_histories group_histories
@@ -56,7 +56,6 @@ internal static class DiscourseLeftovers
         translations of content = *_localizations discourse_translator_*
         data of plugins, such as notes on people = plugin_store_rows
         events, and who attends them = discourse_post_event_* discourse_calendar_* calendar_events
-        assignments = assignments
         accepted policies = post_policies post_policy_groups policy_users
         queries of Data Explorer = data_explorer_*
         automations = discourse_automation_* discourse_rss_polling_*
@@ -73,6 +72,7 @@ internal static class DiscourseLeftovers
     public static IEnumerable<OldLoss> Losses(Dump dump, int profiles)
     {
         const string Likes = "post_action_type_id = 2";
+        const string ReadOfCategories = "'private_topics_enabled', 'lockdown_enabled', 'enable_accepted_answers'";
         var texts = dump.LostColumns("profiles that guests could not read", "user_profiles", "bio_cooked");
         var unused = dump.HasRows("topic_tags") ? "id NOT IN (SELECT tag_id FROM topic_tags)" : "1";
         var ownTitle = dump.Has("groups", "title") ? "title NOT IN (SELECT IFNULL(title, '') FROM \"groups\")" : "1";
@@ -103,8 +103,9 @@ internal static class DiscourseLeftovers
             dump.LostColumns("featured links of topics", "topics", "featured_link"),
             dump.LostColumns("numbers of views", "topics", "views"),
             dump.LostRows("custom fields", "topic_custom_fields", "name NOT IN ('accepted_answer_post_id', 'private_replies')", "name"),
-            dump.LostRows("custom fields", "category_custom_fields", "name NOT IN ('private_topics_enabled', 'lockdown_enabled')", "name"),
-            dump.LostColumns("logos and templates of categories", "categories", "uploaded_logo_id uploaded_background_id topic_template"),
+            dump.LostRows("custom fields", "category_custom_fields", $"name NOT IN ({ReadOfCategories})", "name"),
+            dump.LostColumns("logos of categories", "categories", "uploaded_logo_id uploaded_background_id"),
+            dump.LostColumns("what people have read", "topic_users", "last_read_post_number"),
             dump.LostRows("tags that no topic has", "tags", unused, "id"),
             new("uploads", UnusedUploads(dump), "uploads that are in no post and no avatar"),
             dump.LostRows("watched words that neither censor nor replace", DiscourseWords.Table, "\"action\" NOT IN (2, 5)", "action"),

@@ -20,7 +20,15 @@ internal sealed partial class DiscoursePeople
 
     private const int SuspendAction = 10;
 
+    /// <summary>The default of the setting <c>bounce_score_threshold</c>.</summary>
+    private const int MaxBounceScore = 4;
+
+    /// <summary>The value of <c>email_level</c> and <c>email_messages_level</c> that stands for no emails.</summary>
+    private const int Never = 2;
+
     private readonly DiscourseSite _site;
+    private readonly DiscourseSignIns _signIns;
+    private readonly HashSet<string> _bouncing;
     private readonly DiscourseUploads _uploads;
     private readonly HashSet<string> _known = [];
     private readonly List<string> _administrators = [];
@@ -35,6 +43,9 @@ internal sealed partial class DiscoursePeople
     public DiscoursePeople(DiscourseSite site, DiscourseUploads uploads)
     {
         (_site, _uploads) = (site, uploads);
+        _signIns = new(site);
+        var maxScore = int.TryParse(site.Setting("bounce_score_threshold"), out var score) ? score : MaxBounceScore;
+        _bouncing = [.. site.Rows("user_stats").Where(row => row.Number("bounce_score") >= maxScore).Select(row => row.Key("user_id"))];
         _mails = site.By("user_emails", "user_id");
         _passwords = site.By("user_passwords", "user_id");
         _profiles = site.By("user_profiles", "user_id");
@@ -52,8 +63,7 @@ internal sealed partial class DiscoursePeople
 
     public IReadOnlyCollection<string> Administrators => _administrators;
 
-    private bool HasPasswords =>
-        !_site.IsOff("enable_local_logins") && !_site.IsOn("enable_discourse_connect") && !_site.IsOn("enable_sso");
+    private bool HasPasswords => !_site.IsOff("enable_local_logins") && !_site.HasSingleSignOn;
 
     private bool HasPublicProfiles => !_site.NeedsSignIn && !_site.IsOn("hide_user_profiles_from_public");
 
@@ -87,7 +97,10 @@ internal sealed partial class DiscoursePeople
             });
 
     public IEnumerable<OldRest> Rest(IReadOnlySet<string> used) =>
-        [new(OldKind.Group, _site.Rows("groups").Count(row => !IsKept(row, used)), "automatic groups")];
+        [
+            new(OldKind.Group, _site.Rows("groups").Count(row => !IsKept(row, used)), "automatic groups"),
+            .. _signIns.Rest(All().Sum(person => person.SignIns.Count)),
+        ];
 
     public IEnumerable<string> Notes()
     {
@@ -97,11 +110,21 @@ internal sealed partial class DiscoursePeople
             yield return "Guests could not see profiles in Discourse. Their texts are left out, but names and avatars are public here.";
         var guarded = _site.Rows("user_second_factors").Where(row => row.Flag("enabled")).Select(row => row.Key("user_id")).Distinct();
         if (guarded.Count() is > 0 and var count)
-            yield return $"Accounts with a second factor: {count}. It is not imported, so their password alone signs them in.";
+            yield return $"Accounts with a second factor: {count}. It is not imported, so they sign in without it.";
     }
 
     private static bool IsKept(DumpRow group, IReadOnlySet<string> used) =>
         !(group.Flag("automatic") && group.Number("id") < FirstOwnGroup) || used.Contains(group.Key("id"));
+
+    /// <summary>Early versions had two switches in place of the levels, and at first kept all of them in the row of the user.</summary>
+    private static bool WantsNoMail(DumpRow options) =>
+        !options.Flag("email_digests")
+        && !options.Flag("mailing_list_mode")
+        && (
+            options.IsNull("email_level")
+                ? !options.IsNull("email_direct") && !options.Flag("email_direct") && !options.Flag("email_private_messages")
+                : options.Number("email_level") == Never && options.Number("email_messages_level") == Never
+        );
 
     private OldPerson Person(DumpRow user)
     {
@@ -125,6 +148,8 @@ internal sealed partial class DiscoursePeople
             Password = HasPasswords && !user.Flag("staged") ? Password(user) : null,
             Mail = mail is null || mail.EndsWith(".invalid", StringComparison.OrdinalIgnoreCase) ? null : mail,
             IsMailConfirmed = user.Flag("active") && !user.Flag("staged"),
+            IsMailStopped = _bouncing.Contains(key) || WantsNoMail(_options(key).FirstOrDefault() ?? user),
+            SignIns = user.Flag("staged") ? [] : _signIns.Of(key),
             About = ban is null ? About(user) : null,
             Ban = ban,
         };

@@ -34,6 +34,9 @@ internal sealed class DiscourseSite
 
     public bool NeedsSignIn => IsOn("login_required");
 
+    /// <summary>One other site signed all people in, and every other way was off.</summary>
+    public bool HasSingleSignOn => IsOn("enable_discourse_connect") || IsOn("enable_sso");
+
     /// <summary>Without passwords, another site chose the people. Some settings had other names in early versions.</summary>
     public OldSignUp SignUp
     {
@@ -41,7 +44,7 @@ internal sealed class DiscourseSite
         {
             if (IsOn("invite_only") || IsOff("allow_new_registrations") || IsSet("invite_code"))
                 return OldSignUp.Invitation;
-            var hasOtherSite = IsOn("enable_discourse_connect") || IsOn("enable_sso") || IsOff("enable_local_logins");
+            var hasOtherSite = HasSingleSignOn || IsOff("enable_local_logins");
             var hasDomains = IsSet("allowed_email_domains") || IsSet("email_domains_whitelist");
             return IsOn("must_approve_users") || hasOtherSite || hasDomains ? OldSignUp.Approval : OldSignUp.Everybody;
 

@@ -46,6 +46,9 @@ internal sealed class DiscourseTopics
             _publicTags[tag.Key("id")] = tag.Key("name");
     }
 
+    /// <summary>The names of the tags that all readers could see, by their ids.</summary>
+    public IReadOnlyDictionary<string, string> PublicTags => _publicTags;
+
     public IEnumerable<OldTopic> All() => Rows().Where(row => WhyLeftOut(row) is null).Select(Topic);
 
     public IEnumerable<OldRest> Rest() =>

@@ -19,6 +19,8 @@ internal sealed partial class FlarumForum : IOldForum
             "group_permission",
             "tags",
             "discussion_tag",
+            "discussion_user",
+            "tag_user",
             "post_likes",
             "post_reactions",
             "recipients",
@@ -90,6 +92,8 @@ internal sealed partial class FlarumForum : IOldForum
     public IEnumerable<OldChannel> Channels() => _channels.All;
 
     public IEnumerable<OldTopic> Topics() => _topics.Discussions().Concat(_topics.Dialogs());
+
+    public IEnumerable<OldSubscription> Subscriptions() => FlarumSubscriptions.All(_dump, Channels().Select(c => c.Key).ToHashSet());
 
     public IEnumerable<OldRest> Rest() => _people.Rest().Concat(_topics.Rest()).Where(rest => rest.Count > 0);
 

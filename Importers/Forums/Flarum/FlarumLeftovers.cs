@@ -12,7 +12,6 @@ internal static class FlarumLeftovers
         discussion_views seo_meta port_* *.port_*
         """,
         lost: """
-        what people have read and follow = discussion_user tag_user
         followed and ignored people = user_followers ignored_user
         notifications = notifications
         people's preferences = push_subscriptions firebase_push_subscriptions
@@ -54,6 +53,7 @@ internal static class FlarumLeftovers
             dump.LostColumns("signatures", "users", "signature"),
             dump.LostColumns("fields of profiles, such as the birthday", "users", "birthday social_buttons cover location money"),
             dump.LostColumns("people's preferences", "users", "preferences"),
+            dump.LostColumns("what people have read", "discussion_user", "last_read_post_number"),
             dump.LostColumns("numbers of views", "discussions", "view_count"),
             dump.LostRows("tags that no topic has", "tags", $"IFNULL(position, parent_id) IS NULL AND {unused}", "position parent_id"),
             dump.LostColumns("pictures in polls", "polls", "image"),

@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using Connect.Importers.Dumps;
 using Connect.Node.Security;
 
 namespace Connect.Importers.Forums.Flarum;
 
 /// <summary>The accounts and groups of a Flarum forum, and their permissions.</summary>
-internal sealed class FlarumPeople
+internal sealed partial class FlarumPeople
 {
     private const long Administrators = 1;
     private const long Guests = 2;
@@ -103,6 +104,7 @@ internal sealed class FlarumPeople
                 Password = PasswordOf(user.Key("password")),
                 Mail = user.Key("email") is { Length: > 0 } mail ? mail : null,
                 IsMailConfirmed = user.Flag("is_email_confirmed"),
+                IsMailStopped = WantsNoMail(user.Key("preferences")),
                 About = AboutOf(user),
                 Avatar = AvatarOf(user),
                 Ban = BanOf(user),
@@ -115,6 +117,13 @@ internal sealed class FlarumPeople
         ];
 
     private static string NameOf(DumpRow group) => group.Text("name_plural") ?? group.Key("name_singular");
+
+    /// <summary>Flarum has no switch for all emails, but stores one for each kind as soon as a person changes any.</summary>
+    private static bool WantsNoMail(string preferences) =>
+        MailSwitch().Matches(preferences) is { Count: > 0 } switches && switches.All(each => each.Groups[1].Value == "false");
+
+    [GeneratedRegex("\"notify_[A-Za-z]+_email\": ?(true|false)", RegexOptions.NonBacktracking)]
+    private static partial Regex MailSwitch();
 
     private static string? PasswordOf(string hash) =>
         hash switch

@@ -67,6 +67,8 @@ internal sealed class NodeBbForum : IOldForum
 
     public IEnumerable<OldTopic> Topics() => _topics.All().Concat(_chats.All()).Select(_shown.Of);
 
+    public IEnumerable<OldSubscription> Subscriptions() => NodeBbSubscriptions.All(_store);
+
     public IEnumerable<OldRest> Rest() =>
         _rest ??= [
             .. _topics

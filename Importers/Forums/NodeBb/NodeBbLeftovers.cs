@@ -22,6 +22,7 @@ internal static partial class NodeBbLeftovers
         config user:N userRemote:* group:* group:*:members category:N cid:N:privilegeMask topic:N topic:*-*-* topic:*:tags topic:*:thumbs
         topics:scheduled post:N post:http* pid:*:upvote chat:room:N chat:room:N:mids chat:room:N:uids message:N poll:N poll:N:*
         tid:*:posts uid:N:ban:N uid:N:mute:N uid:N:bans:timestamp uid:N:mutes:timestamp
+        tid:*:followers tid:*:ignorers cid:N:uid:watch:state tag:*:followers
         """,
         technical: """
         global locks lastrestart schemaLog schemaDate cronJob* analytics* errors:* searches:* sess:* ip:* confirm:* reset:* lockout:*
@@ -31,13 +32,13 @@ internal static partial class NodeBbLeftovers
         pid:*:replies pid:*:backlinks mid:N:replies upload:* post:N:uploads uid:*:posts uid:*:topics uid:*:cids uid:N:upvote uid:N:downvote
         uid:N:uploads uid:N:profile:pictures uid:N:ip uid:N:sessions uid:N:sessionUUID:* uid:N:chat:rooms* chat:rooms*
         chat:room:N:uids:online registration:queue:approval:* ap.* ap:* activities:* instances:* usersRemote:* remoteUrl:* followersUrl:*
-        userRemote:*:keys nodebb-plugin-dbsearch polls uid:*:posts:votes cid:N:read_by_uid
+        userRemote:*:keys nodebb-plugin-dbsearch polls uid:*:posts:votes cid:N:read_by_uid uid:N:followed_* uid:N:ignored_tids
         """,
         lost: """
         edit history = diff:* post:*:diffs
         bookmarks = uid:N:bookmarks pid:*:users_bookmarked
-        what people have read and follow = uid:N:tids_read uid:N:tids_unread uid:N:followed_* uid:N:ignored_tids tid:*:followers
-            tid:*:ignorers tid:*:bookmarks cid:N:uid:watch:state cid:N:ignorers tag:*:followers
+        what people have read = uid:N:tids_read uid:N:tids_unread tid:*:bookmarks
+        ignored categories of early versions = cid:N:ignorers
         followed and blocked people = followers:* following:* uid:N:blocked_uids
         notifications = notifications notifications:* uid:N:notifications:*
         people's preferences = user:N:settings chat:room:N:notification:settings

@@ -53,6 +53,15 @@ internal sealed class NodeBbStore
             .Query("SELECT count(*) AS n FROM legacy_set WHERE _key > $1 AND _key < $2 AND _key GLOB $3", prefix, End(prefix), "*" + suffix)
             .Sum(row => row.Number("n"));
 
+    /// <summary>The members of those sets, each with the text between the prefix and the suffix of its key.</summary>
+    public IEnumerable<(string Id, string Member)> AllMembers(string prefix, string suffix) =>
+        Between("SELECT _key, member FROM legacy_set", prefix, suffix).Select(each => (each.Id, each.Row.Key("member")));
+
+    /// <summary>The same for sorted sets.</summary>
+    public IEnumerable<(string Id, string Value, long Score)> AllScored(string prefix, string suffix) =>
+        Between("SELECT _key, value, score FROM legacy_zset", prefix, suffix)
+            .Select(each => (each.Id, each.Row.Key("value"), NodeBbHash.NumberOf(each.Row.Key("score"))));
+
     public IEnumerable<(string Value, long Score)> Scored(string key) =>
         _dump
             .Query("SELECT value, score FROM legacy_zset WHERE _key = $1 ORDER BY CAST(score AS REAL), length(value), value", key)
@@ -67,4 +76,10 @@ internal sealed class NodeBbStore
             .Select(row => row.Key("member"));
 
     private static string End(string prefix) => prefix[..^1] + ";";
+
+    /// <param name="select">Its first columns are the key and the member.</param>
+    private IEnumerable<(string Id, DumpRow Row)> Between(string select, string prefix, string suffix) =>
+        _dump
+            .Query($"{select} WHERE _key > $1 AND _key < $2 AND _key GLOB $3 GROUP BY 1, 2", prefix, End(prefix), $"{prefix}*{suffix}")
+            .Select(row => (row.Key("_key")[prefix.Length..^suffix.Length], row));
 }

@@ -24,6 +24,8 @@ internal sealed class PhpbbForum : IOldForum
             "ext",
             "words",
             "bbcodes",
+            "forums_watch",
+            "topics_watch",
         ]
     );
 
@@ -100,6 +102,9 @@ internal sealed class PhpbbForum : IOldForum
 
     public IEnumerable<OldTopic> Topics() => _topics.All().Concat(_messages.All()).Select(_shown.Of);
 
+    public IEnumerable<OldSubscription> Subscriptions() =>
+        Watched("forums_watch", "forum_id", OldSubject.Channel).Concat(Watched("topics_watch", "topic_id", OldSubject.Topic));
+
     public IEnumerable<OldRest> Rest() =>
         _people
             .Rest()
@@ -126,6 +131,11 @@ internal sealed class PhpbbForum : IOldForum
         if (string.Join(", ", extensions.Where(name => name != "phpbb/viglink")) is { Length: > 0 } names)
             yield return $"If one of these extensions hid topics or parts of posts, these are not hidden here: {names}.";
     }
+
+    /// <summary>These tables have no unique key.</summary>
+    private IEnumerable<OldSubscription> Watched(string table, string column, OldSubject subject) =>
+        from row in _dump.HasRows(table) ? _dump.Query($"SELECT DISTINCT user_id, {column} FROM {table} ORDER BY 1, 2") : []
+        select new OldSubscription(row.Key("user_id"), subject, row.Key(column), OldInterest.Follow);
 
     private string Setting(string name) => _config.GetValueOrDefault(name, "");
 }

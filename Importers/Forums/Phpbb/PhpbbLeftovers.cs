@@ -14,7 +14,6 @@ internal static class PhpbbLeftovers
         lost: """
         bookmarks = bookmarks
         drafts = drafts
-        followed topics and forums = topics_watch forums_watch
         what people have read = topics_track forums_track
         notifications = notifications
         people's preferences = user_notifications digests_* push_subscriptions wpn_*

@@ -78,6 +78,7 @@ internal sealed class PhpbbPeople
                 Mail = user.Key("user_email") is { Length: > 0 } mail ? WebUtility.HtmlDecode(mail) : null,
                 // phpBB keeps no proof, but it sends new passwords to the address of every active account.
                 IsMailConfirmed = _roles[id] != OldRole.Inactive,
+                IsMailStopped = user.Text("user_allow_massemail") == "0",
                 Avatar = AvatarOf(user),
                 Ban = _bans.Of(id),
             };

@@ -1,6 +1,8 @@
 using Connect.Importers.Forums;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Moving;
+using Connect.Node.Tables;
 
 namespace Connect.Importers.Moving.Newer;
 
@@ -121,10 +123,20 @@ internal sealed class DumpDifferences(ForumLedger ledger, EarlierImports earlier
 
     private static string NameOf(MovedObject fact) => (string?)(fact.Type == "poll" ? fact.Fields["kind"] : fact.Fields["property"]) ?? "";
 
-    /// <summary>Facts about something that is deleted stay, for its restoration. A refusal ends with the role that follows it.</summary>
+    /// <summary>True for a fact about a saved reply or a tag. No import deletes or restores these.</summary>
+    private static bool HasNoAddress(EarlierFact fact) =>
+        fact.Name == SettingKinds.SavedReply || (fact.Subject >= CoreTables.FirstTagId && fact.Subject <= CoreTables.LastTagId);
+
+    /// <summary>Null if the object is no fact. Only the board knows the id of a tag, so its follower stands in for it.</summary>
+    private static Guid? SubjectOf(MovedObject item) =>
+        ForumLedger.SubjectOf(item.Type) is { } field ? (Guid)(item.Fields[field] ?? item.Fields["account"])! : null;
+
+    /// <summary>Facts about something that is deleted stay, for its restoration. A refusal ends with the role that follows it, and
+    /// an import turns no emails on.</summary>
     private bool IsGone(EarlierFact fact) =>
-        (_subjects[fact.Subject] || earlier.Find(fact.Subject)?.Kind == OldPlace.Person)
+        (_subjects[fact.Subject] || earlier.Find(fact.Subject)?.Kind == OldPlace.Person || HasNoAddress(fact))
         && fact.Name != "refused"
+        && fact.Type != "subscription"
         && !earlier.Erased.Contains(fact.Subject)
         && !_staying.Contains((fact.Type, fact.Subject, fact.Name));
 
@@ -223,7 +235,7 @@ internal sealed class DumpDifferences(ForumLedger ledger, EarlierImports earlier
         {
             Unchanged++;
         }
-        else if (ForumLedger.SubjectOf(item.Type) is { } field && (Guid)item.Fields[field]! is var subject && IsKnown(subject))
+        else if (SubjectOf(item) is { } subject && IsKnown(subject))
         {
             Set(item, subject);
         }

@@ -10,7 +10,7 @@ using Connect.Node.Moving;
 namespace Connect.Importers.Moving.Newer;
 
 /// <summary>Adds to the objects of a forum what the board needs for old addresses, and a later import for its comparison: a row for each
-/// account, group, channel, topic, post and file, and a digest in the id of each fact. Conversations, passwords and email addresses have
+/// account, group, channel, topic, post and file, and a digest in the id of each fact. Conversations and ways into an account have
 /// digests with the <see cref="Keys"/>. Give it each object once, in their order.</summary>
 internal sealed class ForumLedger(IOldForum forum, EarlierImports earlier)
 {
@@ -50,9 +50,9 @@ internal sealed class ForumLedger(IOldForum forum, EarlierImports earlier)
         {
             "decision" => "subject",
             "groupMember" => "group",
-            "participant" or "topic-tag" or "accepted-answer" => "topic",
+            "participant" or "topic-tag" or "accepted-answer" or "idea-vote" or "attention" => "topic",
             "reaction" or "poll" or "vote" => "post",
-            "password" or "mail-address" => "account",
+            "password" or "mail-address" or "sign-in" or "subscription" => "account",
             _ => null,
         };
 
@@ -140,7 +140,7 @@ internal sealed class ForumLedger(IOldForum forum, EarlierImports earlier)
         // Their author is that of the first post, which can change.
         var content = item.Type is "participant" or "topic-tag" ? item.Key : (item.Becomes ?? item).Fields.ToJsonString();
         var text = $"{item.Type}\n{content}\n{(kind == "totals" ? _wording : 0)}";
-        var digest = item.IsPrivate || item.Type is "password" or "mail-address" ? PrivateDigest(text, IsFact) : Digest(text);
+        var digest = item.IsPrivate || item.Type is "password" or "mail-address" or "sign-in" ? PrivateDigest(text, IsFact) : Digest(text);
         _wording = kind is "open" or "secret" ? digest : _wording;
         return item with { Id = FactId.Of(Uuid7.TimeOf(item.Id), FactId.TagOf(Forum), digest) };
 

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
+using Connect.Node.Moving;
 using Connect.Node.Security;
 
 namespace Connect.BoardWeb.Tests.Integrations.Archive.People;
@@ -45,6 +46,27 @@ internal sealed class OldPeople(BoardNode node, string token)
             account,
             address,
             confirmed,
+        };
+
+    public static object GitHub(Guid account, string subject, bool linked = true, int year = 2010) =>
+        new
+        {
+            type = "sign-in",
+            id = Id(year),
+            account,
+            provider = OldProvider.GitHub.Name,
+            subjectHash = SubjectHash.Of(OldProvider.GitHub.Site, subject),
+            linked,
+        };
+
+    public static object Level(Guid account, Guid topic, string level) =>
+        new
+        {
+            type = "attention",
+            id = Id(),
+            account,
+            topic,
+            level,
         };
 
     public async Task<Guid> AddAsync(string name, string password, int year = 2010)

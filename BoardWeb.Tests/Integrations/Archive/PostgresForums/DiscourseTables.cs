@@ -73,6 +73,32 @@ internal sealed class DiscourseTables : ForumTables
         Add("user_passwords", stored, new { user_id, password_algorithm = "$pbkdf2-sha256$i=1000,l=32$" });
     }
 
+    public void SignIn(int? user_id, string provider_name, string provider_uid) =>
+        Add("user_associated_accounts", new { user_id }, new { provider_name, provider_uid });
+
+    /// <param name="what"><c>topic</c>, <c>category</c> or <c>tag</c>.</param>
+    /// <param name="notification_level">0 is muted, and 3 watching.</param>
+    public void Watch(string what, int user_id, int id, int notification_level, int notifications_reason_id = 2) =>
+        Add(
+            $"{what}_users",
+            new { user_id, notification_level },
+            what switch
+            {
+                "topic" => new { topic_id = id, notifications_reason_id },
+                "category" => new { category_id = id },
+                _ => (object)new { tag_id = id },
+            }
+        );
+
+    public void Assign(int topic_id, int assigned_to_id, object? more = null) =>
+        Add(
+            "assignments",
+            new { topic_id, assigned_to_id },
+            new { target_type = "Topic", assigned_to_type = "User" },
+            new { active = true },
+            more
+        );
+
     public void Group(int id, string name, params int[] members)
     {
         Add(

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
@@ -59,7 +60,7 @@ internal sealed class ChangeImport(BoardDatabase database, BoardImport import, D
         return (change.Change, change.Item?.DeepClone().AsObject()) switch
         {
             (ForumChange.Dump, { } dump) => Record(context, dump),
-            (ForumChange.Set, { } item) => new FactChanges(context).Set(kinds.Named(item.TextIn("type")), item, change),
+            (ForumChange.Set, { } item) => new FactChanges(context).Set(kinds.Named(item.TextIn("type")), Completed(item), change),
             (ForumChange.Open, _) => PlannedAudiences.Open(context, change.Row),
             (ForumChange.Unset, _) => new FactChanges(context).Unset(kinds.Named(change.Type), change.Row),
             (ForumChange.Remove or ForumChange.Restore or ForumChange.Edit or ForumChange.Move, _) => new TargetChanges(context).Plan(
@@ -68,6 +69,9 @@ internal sealed class ChangeImport(BoardDatabase database, BoardImport import, D
             _ => throw new FormatException("'change' must be set or dump with an 'item', or unset, remove, restore, edit, move or open."),
         };
     }
+
+    private JsonObject Completed(JsonObject item) =>
+        JsonObject.Create(import.Completed(item.TextIn("type"), JsonSerializer.SerializeToElement(item)))!;
 
     /// <summary>The rows of a change are written together or not at all. The import can skip one, such as a password.</summary>
     private async Task<ChangePlan> CheckedAsync(ChangePlan plan, Guid by, CancellationToken cancel) =>

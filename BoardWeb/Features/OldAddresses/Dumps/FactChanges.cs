@@ -104,8 +104,8 @@ internal sealed class FactChanges(ChangeContext context)
     {
         if (context.IsAnyErased(OfErasable.Where(item.ContainsKey).Select(item.IdIn).Where(id => id != context.Forum)))
             return ChangePlan.Same;
-        // Likes and votes keep the time of the dump. So those of this board win, and no answer tells who is in a conversation.
-        if (kind.Slot.Contains("author_id"))
+        // People's own choices keep the time of the dump. So those of this board win, and no answer tells who is in a conversation.
+        if (kind.IsPersonal)
         {
             var earlier = kind.Latest(context.Connection, item, isImported: true)?.IdIn("id");
             return ChangePlan.Apply(context.Stamped(item, earlier, digest, Uuid7.TimeOf(item.IdIn("id"))));

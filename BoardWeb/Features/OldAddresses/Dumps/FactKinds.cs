@@ -12,10 +12,13 @@ namespace Connect.BoardWeb.Features.OldAddresses.Dumps;
 
 /// <summary>A table in which the latest row about one thing counts. Rows are read as the objects of an import.</summary>
 /// <param name="Type">Of those objects.</param>
-/// <param name="Slot">The columns that name the thing, its subject first. An index begins with them.</param>
+/// <param name="Slot">The columns that name the thing, its subject first. An index begins with these columns.</param>
 /// <param name="Undone">JSON with the fields of a row that takes another one back.</param>
 internal sealed record FactKind(string Type, Table Table, string[] Slot, string Undone)
 {
+    /// <summary>It is a person's own choice, such as a like, and no right or setting.</summary>
+    public bool IsPersonal { get; init; }
+
     /// <summary>The row with this id; null if there is none.</summary>
     public JsonObject? Find(DbConnection connection, Guid id) => One(connection, "id = @id", new { id = Ids.Bytes(id) });
 
@@ -36,6 +39,7 @@ internal sealed record FactKind(string Type, Table Table, string[] Slot, string 
         {
             ColumnType.Id => Ids.Bytes(item.IdIn(column.Field!)),
             ColumnType.Number => (long)item[column.Field!]!,
+            ColumnType.Bytes => Convert.FromBase64String(item.TextIn(column.Field!)),
             _ => item.TextIn(column.Field!),
         };
 
@@ -46,6 +50,7 @@ internal sealed record FactKind(string Type, Table Table, string[] Slot, string 
             ColumnType.Id => Ids.Of((byte[])value).ToString(),
             ColumnType.Flag => Convert.ToBoolean(value, CultureInfo.InvariantCulture),
             ColumnType.Number => Convert.ToInt64(value, CultureInfo.InvariantCulture),
+            ColumnType.Bytes => Convert.ToBase64String((byte[])value),
             _ => (JsonNode)(string)value,
         };
 
@@ -94,9 +99,16 @@ internal sealed class FactKinds(IEnumerable<Table> tables)
         new("mail-address", CoreTables.MailAddress, ["account_id"], """{"address":"","confirmed":false}"""),
         new("topic-tag", CoreTables.TopicTag, ["topic_id", "name"], """{"given":false}"""),
         Poll,
-        new("vote", CoreTables.Vote, ["post_id", "author_id"], """{"choices":""}"""),
-        new("reaction", tables.Single(t => t.Name == "reaction"), ["post_id", "author_id", "kind"], """{"given":false}"""),
+        new("vote", CoreTables.Vote, ["post_id", "author_id"], """{"choices":""}""") { IsPersonal = true },
+        new("reaction", tables.Single(t => t.Name == "reaction"), ["post_id", "author_id", "kind"], """{"given":false}""")
+        {
+            IsPersonal = true,
+        },
         new("accepted-answer", tables.Single(t => t.Name == "accepted_answer"), ["topic_id"], """{"accepted":false}"""),
+        new("sign-in", CoreTables.ExternalLogin, ["account_id", "subject_hash"], """{"linked":false}"""),
+        new("attention", CoreTables.Attention, ["topic_id", "account_id"], """{"level":"normal"}""") { IsPersonal = true },
+        new("subscription", CoreTables.MailSubscription, ["account_id", "kind"], "{}") { IsPersonal = true },
+        new("idea-vote", tables.Single(t => t.Name == "idea_vote"), ["topic_id", "author_id"], """{"given":false}""") { IsPersonal = true },
     ];
 
     /// <exception cref="FormatException">There is none.</exception>
