@@ -19,10 +19,9 @@ public sealed record SavedReply(Guid Id, string Title, string Body);
 /// undone.</summary>
 public sealed class SavedReplyStore(BoardDatabase database, DecisionReader decisions, WriteBatcher writes, ChangeFeed feed)
 {
-    /// <summary>The editor gets all replies at once, so their number and their characters are limited.</summary>
-    public const int MaxReplies = 200,
-        MaxTitle = 100,
-        MaxBody = 8000;
+    public const int MaxReplies = BoardLimits.MaxSavedReplies,
+        MaxTitle = BoardLimits.MaxReplyTitle,
+        MaxBody = BoardLimits.MaxReplyBody;
 
     public static readonly Table Declaration = new()
     {
