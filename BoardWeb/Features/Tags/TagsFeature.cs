@@ -50,5 +50,9 @@ internal sealed class TagsFeature : Feature
         );
     }
 
-    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => TagEndpoints.Map(api);
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write)
+    {
+        TagEndpoints.Map(api);
+        TagFeed.Map(app);
+    }
 }
