@@ -6,6 +6,7 @@ using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Pages.Site;
+using Connect.BoardWeb.Pages.Triage;
 using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
@@ -35,13 +36,13 @@ internal sealed class TagsFeature : Feature
         );
         services.AddSingleton(new PagePart(PageSlot.BelowNewTopic, "/Features/Tags/_NewTags.cshtml"));
         services.AddSingleton(
-            new PagePart(PageSlot.AboveThePosts, "/Features/Tags/_TagsOfTopic.cshtml")
+            new PagePart(PageSlot.BelowTheTitle, "/Features/Tags/_TagsOfTopic.cshtml")
             {
-                Applies = (page, _) => page is TopicPage { Topic.Details.Items.Length: > 0 },
+                Applies = (model, user) => model is TopicPage page && (TagsOfTopic.Of(page.Topic) is not [] || TagMenu.IsShown(page, user)),
                 ShapeInTopic = (page, _) => TagsOfTopic.Of(page.Topic).Length,
             }
         );
-        services.AddSingleton(new PagePart(PageSlot.TopicSettings, "/Features/Tags/_TagSettings.cshtml"));
+        services.AddSingleton<TagMenu>().AddSingleton<ITopicMenu>(p => p.GetRequiredService<TagMenu>());
         services.AddSingleton(
             new PagePart(PageSlot.Tabs, "/Features/Tags/_TagsTab.cshtml")
             {
