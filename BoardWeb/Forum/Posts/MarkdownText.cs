@@ -165,7 +165,7 @@ public sealed partial class MarkdownText
         }
     }
 
-    /// <summary>True if nothing in <see cref="RenderMarkdown"/> changes this element. Each of its steps walks through the whole text.</summary>
+    /// <summary>True if nothing in <see cref="RenderMarkdown"/> changes this element. Each step there walks the whole text.</summary>
     private static bool IsFinal(MarkdownObject element) =>
         element is ParagraphBlock or QuoteBlock or ListBlock { IsOrdered: false } or ListItemBlock or LineBreakInline or CodeInline
         || element.GetType() == typeof(LiteralInline)
