@@ -293,6 +293,8 @@ public sealed partial class FakeDaemon : IAsyncDisposable
 
         public void SignOfLife(string member) => throw new NotSupportedException();
 
+        public void Remember(MemberFacts member) => throw new NotSupportedException();
+
         public void Forget(string member) => throw new NotSupportedException();
 
         public Task LeaveAsync(TimeSpan deadline) => Task.CompletedTask;

@@ -20,6 +20,8 @@ internal sealed class NoMembership : IMembership
 
     public void SignOfLife(string member) { }
 
+    public void Remember(MemberFacts member) { }
+
     public void Forget(string member) { }
 
     public Task LeaveAsync(TimeSpan deadline) => Task.CompletedTask;

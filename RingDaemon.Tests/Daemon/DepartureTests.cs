@@ -69,6 +69,8 @@ public sealed class DepartureTests : IDisposable
 
         public void SignOfLife(string member) => throw new NotSupportedException();
 
+        public void Remember(MemberFacts member) => throw new NotSupportedException();
+
         public void Forget(string member) => throw new NotSupportedException();
 
         public Task LeaveAsync(TimeSpan deadline) => Task.CompletedTask;

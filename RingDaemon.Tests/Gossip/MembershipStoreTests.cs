@@ -48,6 +48,16 @@ public sealed class MembershipStoreTests : IDisposable
     }
 
     [Fact]
+    public void A_donor_is_added_to_the_saved_members_and_replaces_nothing_that_gossip_has_said()
+    {
+        MemberReport known = new(SimulatedNode.FactsOf("n1"), 5, 7, Liveness.Unreachable, true);
+        var donor = SimulatedNode.FactsOf("n2") with { SchemaStep = 31, IsForeground = true };
+        var store = new MembershipStore(_folder);
+        store.Save(MemberReport.Add(MemberReport.Add([known], donor), known.Facts));
+        Assert.Equal([known, new(donor, 1, 1, Liveness.Alive, false)], store.Load(out _));
+    }
+
+    [Fact]
     public void Without_a_saved_file_no_members_are_known() => Assert.Empty(new MembershipStore(_folder).Load(out _));
 
     [Theory]

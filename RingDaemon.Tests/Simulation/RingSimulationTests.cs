@@ -260,6 +260,18 @@ public class RingSimulationTests
             + "post-every 0.2; acknowledge Zone; second-source yes; at 3.771 freeze-daemon n1 for 1.661; at 5.641 kill-daemon n4; "
             + "at 22.493 reset-log n4; at 29.489 delete-rows n4 of 1"
     )]
+    // The donor of a new node failed before their first gossip, so that node took itself for a ring of one.
+    [InlineData(
+        "seed 320606017; nodes 2; engine MariaDB; latency 0.005; lasts 26.315; post-every 1; acknowledge Zone; at 10.890 lose-disk n1; "
+            + "at 14.087 recover n1; at 14.447 kill-node n2; at 25.315 lose-disk n1"
+    )]
+    // Rows were deleted on a node without its daemon. Its log was purged, and the only replica that had the deletion was restored.
+    [InlineData(
+        "seed 320607127; nodes 5; engine MariaDB; latency 0.005; lasts 32; post-every 1; acknowledge Zone; second-source yes; "
+            + "at 4.639 leave n1; at 8.799 kill-in-change n3 for 7.213 of 1; at 11.365 kill-daemon n5; "
+            + "at 13.165 restore-backup n5 for 6.481; at 17.787 delete-rows n3 of 1; at 25.644 share-identity n4 n2; "
+            + "at 27.619 purge-logs n3"
+    )]
     // n4 returns while broken links keep n3 out of the ring.
     [InlineData("nodes 4; engine MySQL; at 16.683 drop-large n3 for 19.016; at 23.823 kill-node n4")]
     // n2 served alone with rows of a donor that had lost its disk, and its next daemon did not know that.

@@ -44,6 +44,12 @@ public sealed class RingMembership(NodeSettings settings, IClusterKeys keys, IEx
     /// <summary>Null before gossip has started.</summary>
     public MembershipStats? Stats => _host?.Stats;
 
+    public void Remember(MemberFacts member)
+    {
+        var store = new MembershipStore(settings.Resolve(settings.StateFolder));
+        store.Save(MemberReport.Add(store.Load(out _), member));
+    }
+
     public void SetFacts(MemberFacts facts)
     {
         if (facts == _said)

@@ -16,6 +16,10 @@ public interface IMembership
     /// <summary>The view contains every member that the settings name (daemon:join), also if it is dead or has left.</summary>
     bool KnowsSeeds { get; }
 
+    /// <summary>Stores a member before gossip has started. Otherwise a new node whose donor fails before their first gossip would take
+    /// itself for a ring of one, and acknowledge posts without a copy.</summary>
+    void Remember(MemberFacts member);
+
     /// <summary>Sets what this node reports about itself. Does nothing if it is unchanged.</summary>
     void SetFacts(MemberFacts facts);
 

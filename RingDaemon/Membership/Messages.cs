@@ -50,4 +50,8 @@ public sealed record Rumour(Liveness Claim, string Subject, ulong Incarnation, s
 public sealed record MemberReport(MemberFacts Facts, ulong FactsIncarnation, ulong Incarnation, Liveness Liveness, bool Hard)
 {
     public string Name => Facts.Name;
+
+    /// <summary>Adds a member that is known only from a message outside gossip. Every claim of gossip about it is newer.</summary>
+    public static ImmutableArray<MemberReport> Add(ImmutableArray<MemberReport> known, MemberFacts member) =>
+        known.Any(report => report.Name == member.Name) ? known : [.. known, new(member, 1, 1, Liveness.Alive, Hard: false)];
 }

@@ -28,6 +28,8 @@ internal sealed class SimulatedMembership(SimulatedDaemon daemon, SimulatedRing 
     /// <summary>Must be called with each new view of gossip.</summary>
     public void Viewed(View view) => _views.Writer.TryWrite(ring.Plant.Sees(view, daemon.Name));
 
+    public void Remember(MemberFacts member) => daemon.Gossip.Disk = MemberReport.Add(daemon.Gossip.Disk, member);
+
     public void SetFacts(MemberFacts facts)
     {
         daemon.Says(facts.Phase);

@@ -130,6 +130,7 @@ public sealed partial class RingJoin(
                 state.Server.Write(state.Server.Current?.Next(own.Identity!) ?? ServerHistory.First(own.Identity!));
                 state.Resync.Write(null); // an unfinished resync ended with the old data
                 state.Ring.Write(new(Guid.Parse(welcome.RingId!)));
+                membership.Remember(welcome.Donor!);
                 if (await TryCopyAsync(welcome.Donor!, stop))
                     break;
                 await Task.Delay(RetryInterval, time, stop); // then ask again, because this donor may not return
