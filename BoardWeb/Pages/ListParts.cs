@@ -55,7 +55,7 @@ public static class ListParts
             overview.Unread.Conversations,
             overview.Unread.HasNext,
             tabs,
-            MenuButton.MenusOfList(page.HttpContext, rows)
+            new([.. MenuButton.MenusOfList(page.HttpContext, rows).Select(menu => menu.Name)])
         );
         var here = overview.Here is { } people ? await services.GetRequiredService<HereHtml>().RenderAsync(people) : null;
         PageShape shape = new(list, [overview, rows, here], [cursor, own])
@@ -87,6 +87,6 @@ public static class ListParts
         int Conversations,
         bool HasNext,
         object? Tabs,
-        SequenceKey<ITopicMenu> Menus
+        SequenceKey<string> Menus
     );
 }

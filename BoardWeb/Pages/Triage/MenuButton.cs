@@ -1,4 +1,3 @@
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Lists;
 
@@ -20,6 +19,6 @@ public sealed record MenuButton(ITopicMenu Menu, string? Topic = null, string? S
         [.. context.RequestServices.GetServices<ITopicMenu>().Where(menu => topics.Any(t => menu.WhyNot(t, context.User) is null))];
 
     /// <summary>Only moderators get menus in lists. They are a part of the key of its frame.</summary>
-    public static SequenceKey<ITopicMenu> MenusOfList(HttpContext context, IReadOnlyList<TopicRow> rows) =>
-        new(context.User.MaySomewhere(Right.ArrangeTopic) ? MenusFor(context, rows.Select(row => row.Topic)) : []);
+    public static ITopicMenu[] MenusOfList(HttpContext context, IReadOnlyList<TopicRow> rows) =>
+        context.User.MaySomewhere(Right.ArrangeTopic) ? MenusFor(context, rows.Select(row => row.Topic)) : [];
 }

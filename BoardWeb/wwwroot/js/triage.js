@@ -86,8 +86,8 @@ async function save(address, topics, subject, { name, value, text }) {
   const reason = refusalIn(page);
   if (!reason && !(answer.ok && answer.redirected && page.querySelector('.me'))) {
     // The board asks a question, or for a sign-in.
-    const form = make('form', { method: 'post', action: address, hidden: true });
-    form.append(...[...body].map(([name, value]) => make('input', { name, value })));
+    const form = Object.assign(document.createElement('form'), { method: 'post', action: address, hidden: true });
+    for (const [name, value] of body) form.append(make('input', { name, value }));
     return document.body.appendChild(form).submit();
   }
   showReason(address, reason && subject + reason);
