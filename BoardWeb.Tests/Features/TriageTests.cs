@@ -128,7 +128,7 @@ public sealed class TriageTests(MariaDbStage ring)
         string.Join(' ', page.QuerySelector(selector)!.TextContent.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries));
 
     /// <summary>Sends a choice as the script does, also if no page offers it.</summary>
-    private static async Task<IDocument> SendAsync(TestAccount by, string menu, string value, params Guid[] topics)
+    private static async Task<IHtmlDocument> SendAsync(TestAccount by, string menu, string value, params Guid[] topics)
     {
         var form = (await by.Browser.GoAsync("/help")).QuerySelector<IHtmlFormElement>(PlainBrowser.SignOut)!;
         form.SetAttribute("action", $"/triage?menu={menu}{string.Concat(topics.Select(topic => $"&selected={topic}"))}");

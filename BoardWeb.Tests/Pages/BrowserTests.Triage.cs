@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Tests.Features;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Reading;
+using Connect.BoardWeb.Tests.Stage;
 using Microsoft.Playwright;
 using Xunit;
 

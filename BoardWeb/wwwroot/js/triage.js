@@ -25,6 +25,7 @@ const deadline = 30000;
  * @template {keyof HTMLElementTagNameMap} Name
  * @param {Name} name
  * @param {Partial<HTMLElementTagNameMap[Name]>} properties
+ * @returns {HTMLElementTagNameMap[Name]}
  */
 const make = (name, properties) => Object.assign(document.createElement(name), properties);
 
