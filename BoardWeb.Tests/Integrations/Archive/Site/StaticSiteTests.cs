@@ -19,7 +19,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Integrations.Archive.Site;
 
-/// <summary><c>connect export --format html</c>. Each text that guests cannot read contains SECRET.</summary>
+/// <summary><c>connect export --format html</c>. Each text that guests cannot read contains UNSEEN.</summary>
 [Trait("Run", "slow")]
 public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixture<BrowserTests.Chromium>
 {
@@ -48,7 +48,7 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         var (topic, first) = ($"{tea["id"]}", $"{tea["postId"]}");
         await CallAsync(admin, $"PUT posts/{first}/reactions/like");
         await CallAsync(admin, $"PUT posts/{first}/event", """{"startsAt":"2031-05-08T09:00:00Z","place":"At the crane"}""");
-        var (hidden, hiddenFile) = await PlantSecretsAsync(board, admin, topic);
+        var (hidden, hiddenFile) = await PlantAsync(board, admin, topic);
         var merged = await TopicAsync(admin, "general", "Twice", "Asked twice.");
         await CallAsync(admin, $"POST topics/{merged["id"]}/move", $$"""{"to":"{{topic}}"}""");
         var away = await ReplyAsync(admin, topic, "This belongs elsewhere.");
@@ -77,7 +77,7 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         var site = new ExportedSite(board);
         Assert.Contains("only what guests can read. Topics: ", await site.ExportAsync());
 
-        Assert.DoesNotContain("SECRET", site.Everything, StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain("UNSEEN", site.Everything, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain("/signin", site.Everything);
         var withScript = site.Names.Where(name => File.Exists(site.At(name)) && site.Text(name).Contains(Script, StringComparison.Ordinal));
         Assert.Equal([$"f/{page["id"]}/page_html.txt", $"f/{svg["id"]}/image_svg.txt"], withScript);
@@ -112,9 +112,9 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         var faults = new Faults();
         await using var board = await NewBoard.StartAsync(services: services => services.AddSingleton<ISitePart>(faults));
         using var admin = board.Node.Client(board.Token);
-        await CallAsync(admin, "POST channels", """{"slug":"secret-later","title":"SECRET later"}""");
-        var file = await UploadAsync(admin, "later.txt", "SECRET file"u8.ToArray());
-        await TopicAsync(admin, "secret-later", "SECRET title", $"{file["markdown"]}");
+        await CallAsync(admin, "POST channels", """{"slug":"unseen-later","title":"UNSEEN later"}""");
+        var file = await UploadAsync(admin, "later.txt", "UNSEEN file"u8.ToArray());
+        await TopicAsync(admin, "unseen-later", "UNSEEN title", $"{file["markdown"]}");
         var site = new ExportedSite(board);
 
         faults.Next.Enqueue(new InvalidOperationException("A test's defect."));
@@ -135,9 +135,9 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         faults.Next.Enqueue(new DatabaseUnavailableException("A test's busy server."));
         await site.ExportAsync();
         Assert.Empty(faults.Next);
-        Assert.Contains("SECRET file", site.Everything);
+        Assert.Contains("UNSEEN file", site.Everything);
         var complete = site.Everything;
-        await CallAsync(admin, "PATCH channels/secret-later", """{"audience":"moderators"}""");
+        await CallAsync(admin, "PATCH channels/unseen-later", """{"audience":"moderators"}""");
         faults.Next.Enqueue(new InvalidOperationException("A test's defect."));
         Assert.Equal((ExitCodes.Failed, complete), ((await site.TryExportAsync()).Code, site.Everything));
 
@@ -146,7 +146,7 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         await File.AppendAllLinesAsync(site.At(SiteFolder.ListName), ["../outside", outside]);
         await File.WriteAllTextAsync(site.At("c/mine.txt"), "mine");
         await site.ExportAsync();
-        Assert.DoesNotContain("SECRET", site.Everything, StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain("UNSEEN", site.Everything, StringComparison.OrdinalIgnoreCase);
         Assert.All([outside, "CNAME", "c/mine.txt"], path => Assert.Equal("mine", site.Text(path)));
 
         await CallAsync(admin, "PATCH settings/entry", """{"membersOnly":true}""");
@@ -165,11 +165,11 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         {
             Program = "discourse",
             People = { MemoryForum.Person("Ann") },
-            Channels = { new("1", "Harbour", MemoryForum.Everybody), new("2", "SECRET crew", MemoryForum.Members) },
+            Channels = { new("1", "Harbour", MemoryForum.Everybody), new("2", "UNSEEN crew", MemoryForum.Members) },
         };
         OldPost[] PostsOf(int next, int count) => [.. Enumerable.Range(next, count).Select(n => MemoryForum.Post(n, "Ann", $"Text {n}"))];
         forum.Topics.Add(MemoryForum.Topic("1", "1", "The long one", PostsOf(1, Posts)));
-        forum.Topics.Add(MemoryForum.Topic("2", "2", "SECRET title", PostsOf(999, 1)));
+        forum.Topics.Add(MemoryForum.Topic("2", "2", "UNSEEN title", PostsOf(999, 1)));
         forum.Topics.AddRange(Enumerable.Range(1000, Topics - 1).Select(n => MemoryForum.Topic($"{n}", "1", $"Short {n}", PostsOf(n, 1))));
         await forum.ImportAsync(board);
         var ids = forum.Convert().Ids;
@@ -177,7 +177,7 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
 
         await site.ExportAsync();
 
-        Assert.DoesNotContain("SECRET", site.Everything, StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain("UNSEEN", site.Everything, StringComparison.OrdinalIgnoreCase);
         Assert.Equal(Enumerable.Range(1, Posts).Select(n => $"Text {n}"), TextsOf(topic, ".post .prose p"));
         Assert.Equal($"{Posts}", site.Open($"{topic}/page/3").QuerySelector(".post:last-child header")!.GetAttribute("data-number"));
         Assert.Equal(Topics, TextsOf("/c/harbour", ".topics .title").Distinct().Count());
@@ -218,29 +218,29 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
     } //SHOT
 
     /// <returns>A private topic, and the address of a file that only it uses.</returns>
-    private static async Task<(string Topic, string File)> PlantSecretsAsync(NewBoard board, HttpClient admin, string topic)
+    private static async Task<(string Topic, string File)> PlantAsync(NewBoard board, HttpClient admin, string topic)
     {
         var number = 0;
-        async Task<JsonNode> FileAsync() => await UploadAsync(admin, $"{++number}.txt", Encoding.UTF8.GetBytes($"SECRET file {number}"));
-        async Task<string> TextAsync() => $"SECRET {(await FileAsync())["markdown"]}";
+        async Task<JsonNode> FileAsync() => await UploadAsync(admin, $"{++number}.txt", Encoding.UTF8.GetBytes($"UNSEEN file {number}"));
+        async Task<string> TextAsync() => $"UNSEEN {(await FileAsync())["markdown"]}";
 
         var token = await CallAsync(admin, "POST tokens", """{"account":"Bob"}""");
         using var bob = board.Node.Client($"{token["token"]}");
-        await CallAsync(admin, "POST channels", """{"slug":"secret","title":"SECRET channel","audience":"members"}""");
+        await CallAsync(admin, "POST channels", """{"slug":"unseen","title":"UNSEEN channel","audience":"members"}""");
         var file = await FileAsync();
-        var hidden = await TopicAsync(admin, "secret", "SECRET title", $"{file["markdown"]}");
-        await CallAsync(admin, $"PUT topics/{hidden["id"]}/tags", """{"tags":["secret","tea"]}""");
-        await CallAsync(admin, "POST conversations", $$"""{"to":["Bob"],"title":"SECRET talk","body":{{Json(await TextAsync())}}}""");
+        var hidden = await TopicAsync(admin, "unseen", "UNSEEN title", $"{file["markdown"]}");
+        await CallAsync(admin, $"PUT topics/{hidden["id"]}/tags", """{"tags":["unseen","tea"]}""");
+        await CallAsync(admin, "POST conversations", $$"""{"to":["Bob"],"title":"UNSEEN talk","body":{{Json(await TextAsync())}}}""");
         await CallAsync(admin, $"POST topics/{topic}/notes", $$"""{"body":{{Json(await TextAsync())}}}""");
         await CallAsync(admin, $"DELETE posts/{await ReplyAsync(admin, topic, await TextAsync())}");
         await CallAsync(admin, $"PUT posts/{await ReplyAsync(admin, topic, await TextAsync())}", """{"body":"The public version."}""");
         await CallAsync(admin, "PUT words", """{"word":"lottery","effect":"wait"}""");
-        await ReplyAsync(bob, topic, "SECRET lottery");
-        await TopicAsync(bob, "general", "SECRET lottery", "SECRET lottery");
+        await ReplyAsync(bob, topic, "UNSEEN lottery");
+        await TopicAsync(bob, "general", "UNSEEN lottery", "UNSEEN lottery");
         using var eve = board.Node.Client($"{(await CallAsync(admin, "POST tokens", """{"account":"Eve"}"""))["token"]}");
-        await ReplyAsync(eve, topic, "SECRET spam");
-        var removed = await board.SqlAsync(c => Ids.Of(c.ExecuteScalar<byte[]>("SELECT author_id FROM post WHERE body = 'SECRET spam'")!));
-        await CallAsync(admin, $"PUT accounts/{removed}/removal", """{"reason":"SECRET reason"}""");
+        await ReplyAsync(eve, topic, "UNSEEN spam");
+        var removed = await board.SqlAsync(c => Ids.Of(c.ExecuteScalar<byte[]>("SELECT author_id FROM post WHERE body = 'UNSEEN spam'")!));
+        await CallAsync(admin, $"PUT accounts/{removed}/removal", """{"reason":"UNSEEN reason"}""");
         return ($"{hidden["id"]}", $"{file["address"]}");
     }
 
