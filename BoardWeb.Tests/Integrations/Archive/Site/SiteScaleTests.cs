@@ -3,6 +3,7 @@ using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.LoadTests.Performance.Pages;
 using Connect.Node.Database;
+using Connect.Node.Settings;
 using Dapper;
 using Xunit;
 
