@@ -10,8 +10,8 @@ namespace Connect.BoardWeb.Accounts;
 /// <see cref="VersionIn"/>, which an ordinary sign-up leaves alone.</summary>
 public sealed class NameChanges(BoardDatabase database, Versions versions, TimeProvider time) : IProjection
 {
-    /// <summary>The subject of these changes in the versions. No account has this id.</summary>
-    private static readonly Guid AnyName = Guid.AllBitsSet;
+    /// <summary>The subject of these changes in the versions. No name has this key.</summary>
+    private const string AnyName = "*";
 
     /// <summary>An account that is older when it arrives can be shown in many places already, without its name. 5 s.</summary>
     private static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(5);
