@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
@@ -101,14 +102,17 @@ public sealed class TopicNews(
     )
     {
         var rows = watched.Where(w => w.Since is not null).Select(w => (Id: Ids.Of(w.Topic), Since: Ids.Of(w.Since!))).ToList();
-        var stateOf = await reader.OfReaderAsync(scope.Viewer.Account!.Value, rows.Select(row => row.Id), cancel);
+        var subjects = rows.Select(row => row.Id).Append(CoreTables.AllTopics);
+        var stateOf = await reader.OfReaderAsync(scope.Viewer.Account!.Value, subjects, cancel);
+        // Imported levels and votes are older than the posts that came with them.
+        var imported = stateOf(CoreTables.AllTopics).Mark;
         var followed = new List<Followed>();
         foreach (var (id, chosen) in rows.DistinctBy(row => row.Id))
         {
             var (state, committed) = (stateOf(id), scope.CommittedSince(id));
             if (state.Level is NotificationLevel.Mute or NotificationLevel.Normal && committed is null)
                 continue;
-            var since = dates.Of(state.Level == NotificationLevel.Normal ? committed!.Value : chosen);
+            var since = Ids.Highest(imported, dates.Of(state.Level == NotificationLevel.Normal ? committed!.Value : chosen));
             var ofChannel = state.Level is null ? scope.ChannelMarks.GetValueOrDefault(id) : default;
             followed.Add(new(id, directory.Known.ShownEntryOf(scope.Viewer, id), state, since, ofChannel));
         }
