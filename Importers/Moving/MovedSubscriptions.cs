@@ -38,7 +38,8 @@ internal sealed class MovedSubscriptions(ForumIds ids, MovedChannels channels, M
         var key = subscription.Key;
         return subscription.Subject switch
         {
-            OldSubject.Topic when ids.Topic(key) is { } topic && !topics.IsConversation(key) => Level(topic, "topic", topic),
+            OldSubject.Topic when topics.IsConversation(key) => null,
+            OldSubject.Topic when ids.Topic(key) is { } topic => Level(topic > account ? topic : account, "topic", topic),
             OldSubject.Channel when channels.Has(key) => Level(account, "topic", ids.Channel(key)),
             OldSubject.Tag when MovedTopics.TagOf(key) is { } tag && _tags.Add((account, MovedTopics.TagKey(tag))) => Level(
                 account,

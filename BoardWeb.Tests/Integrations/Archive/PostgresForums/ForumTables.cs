@@ -116,6 +116,7 @@ internal class ForumTables(params string[] needed) : IDisposable
             _ => $"{value}"
                 .Replace(@"\", @"\\", StringComparison.Ordinal)
                 .Replace("\n", @"\n", StringComparison.Ordinal)
+                .Replace("\r", @"\r", StringComparison.Ordinal)
                 .Replace("\t", @"\t", StringComparison.Ordinal),
         };
 
