@@ -20,7 +20,6 @@ public sealed class RepositorySettingTests(SpamBoard board)
         await AssertLeadsToAsync(null);
         try
         {
-            await admin.GoAsync("/settings");
             var refused = await admin.SendAsync("#repository-form", ("Repository", "tideline"));
             Assert.Contains("names no repository", refused.QuerySelector("#repository-form .fault")!.TextContent);
             await admin.SendAsync("#repository-form", ("Repository", "acme/tideline"));
@@ -42,6 +41,7 @@ public sealed class RepositorySettingTests(SpamBoard board)
                 Assert.Equal(address, (await reader.GoAsync($"/t/{topic}")).QuerySelector(".post .prose a")?.GetAttribute("href"));
             foreach (var path in new[] { $"/t/{topic}/feed", $"/api/v1/posts/{post}" })
                 Assert.Equal(address is not null, (await client.GetStringAsync(path)).Contains(address ?? "/issues/"));
+            await admin.GoAsync("/settings");
         }
     }
 }

@@ -20,7 +20,7 @@ public sealed partial class BrowserTests
         await page.GetByLabel("Name").FillAsync(mona.Name);
         await page.GetByLabel("Password").FillAsync(PlainBrowser.Password);
         await page.Keyboard.PressAsync("Enter");
-        await Assertions.Expect(page.Locator(".me")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Locator(".me")).ToContainTextAsync(mona.Name);
 
         await page.GotoAsync($"/t/{topic}");
         await page.GetByRole(AriaRole.Button, new() { Name = "Saved reply" }).ClickAsync();
