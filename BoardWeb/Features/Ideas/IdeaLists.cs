@@ -95,7 +95,7 @@ public sealed class IdeaLists(
             .. from row in await rows.OfAsync(found, user, cancel)
             let idea = Idea.Of(row.Topic)
             where idea is not null
-            let wait = IsQueued(directory.Known.ListedEntryOf(row.Topic.Id)) ? ideas.RequestOf(row.Topic.Id)?.Wait : null
+            let wait = ideas.RequestOf(row.Topic.Id)?.Wait
             select new ListedIdea(row, idea, IdeaDetails.BallotOf(votes, row.Topic, row.Channel, user), wait),
         ];
     }
@@ -103,18 +103,13 @@ public sealed class IdeaLists(
     private static IEnumerable<ChannelView> WithSubchannels(ChannelView channel, Viewer viewer) =>
         channel.SubchannelsOf(viewer).Where(each => each.Kind == channel.Kind).Append(channel);
 
-    /// <summary>A pinned topic is a notice, and nobody can answer one that is not published.</summary>
-    private static bool IsQueued(TopicEntry? topic) => topic is { Pinned: false, Hidden: false, HeldFor: null, Readers: not null };
-
     private IEnumerable<(Guid Since, Guid Topic)> WaitingIn(ChannelView channel, Viewer viewer)
     {
         var places = WithSubchannels(channel, viewer)
             .Where(each => each is { IsArchived: false, IsDeleted: false } && each.Extra == IdeaChannels.Support)
             .Select(each => each.Id)
             .ToList();
-        return requests.Waiting.Where(each =>
-            directory.Known.ShownEntryOf(viewer, each.Topic) is { } entry && places.Contains(entry.Channel) && IsQueued(entry)
-        );
+        return requests.WaitingIn(places, viewer);
     }
 
     /// <param name="after">The beginning of a wait. It stays valid when that topic gets its reply.</param>

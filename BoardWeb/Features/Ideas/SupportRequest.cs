@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Database;
 using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Ideas;
@@ -33,10 +34,17 @@ public sealed record SupportRequest(string Status, bool IsSolved, RequestWait? W
         var status = hasEnded ? IdeaKinds.Open : decided;
         var handled = isReopened && RowOrder.IsAfter(decision, reply.Post) ? decision : reply.Post;
         var first = own.Find(post => !post.IsImported && RowOrder.IsAfter(post.Id, handled));
-        if (first is null || Idea.IsFinished(status) || state.Is(DecisionProperty.Locked))
+        if (first is null || Idea.IsFinished(status) || !TakesReplies(state))
             return new(status, IsSolved: false, null);
         return new(status, IsSolved: false, new(first.Id, IsAgain: reply.Post != Guid.Empty || first != own[0]));
     }
+
+    /// <summary>A pinned topic is a notice. A merge hides a topic only while it has no public post.</summary>
+    private static bool TakesReplies(SubjectState state) =>
+        !state.Is(DecisionProperty.Pinned)
+        && !state.Is(DecisionProperty.Locked)
+        && state.Text(DecisionProperty.Review) is null
+        && (!state.Is(DecisionProperty.Hidden) || IdMarks.IsDerived(state[DecisionProperty.Hidden]!.Id));
 
     /// <summary>True for the statuses that a later post of the author ends.</summary>
     private static bool EndsWithPost(string status) => status == IdeaKinds.Waiting || Idea.IsFinished(status);

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Tables;
 
@@ -24,13 +25,20 @@ public sealed class SupportRequests(
 )
 {
     private readonly ConcurrentDictionary<Guid, Entry> _known = new();
-    private volatile ImmutableSortedSet<(Guid Since, Guid Topic)> _waiting = [];
+    private volatile ImmutableSortedSet<(Guid Since, Guid Topic, int Number)> _waiting = [];
     private int _removals;
 
-    /// <summary>Those with a <see cref="SupportRequest.Wait"/>, the longest first, whoever can see them.</summary>
-    public IEnumerable<(Guid Since, Guid Topic)> Waiting => _waiting;
-
     public SupportRequest? Of(Guid topic) => _known.GetValueOrDefault(topic)?.Request;
+
+    /// <summary>Those of some channels that have a <see cref="SupportRequest.Wait"/> and that the reader sees, the longest first.</summary>
+    public IEnumerable<(Guid Since, Guid Topic)> WaitingIn(List<Guid> channels, Viewer viewer)
+    {
+        // Each page counts them all, and looking up thousands of topics would take most of its time.
+        var sight = directory.Known.SightOf(viewer, channels.Contains);
+        foreach (var (since, topic, number) in _waiting)
+            if (sight.Shows(number) == true)
+                yield return (since, topic);
+    }
 
     /// <param name="isSupport">Gets a channel.</param>
     internal async Task ApplyAsync(IReadOnlyList<RowChange> changes, Func<Guid, bool> isSupport, CancellationToken cancel)
@@ -106,8 +114,9 @@ public sealed class SupportRequests(
             _known[topic] = entry;
         if (before == after)
             return;
-        var others = before?.Wait is { } ended ? _waiting.Remove((ended.Since, topic)) : _waiting;
-        _waiting = after?.Wait is { } wait ? others.Add((wait.Since, topic)) : others;
+        var number = directory.Known.NumberOf(topic);
+        var others = before?.Wait is { } ended ? _waiting.Remove((ended.Since, topic, number)) : _waiting;
+        _waiting = after?.Wait is { } wait ? others.Add((wait.Since, topic, number)) : others;
         // Pages can have been made since the rows arrived.
         versions.Add(CoreTables.Post, topic);
     }
