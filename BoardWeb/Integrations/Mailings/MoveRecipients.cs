@@ -66,7 +66,8 @@ public sealed class MoveRecipients(BoardDatabase database)
         var sql = $"""
             SELECT m.id, a.id, m.address, {ErasureSql.Exists("mail_pause p WHERE p.account_id = a.id")},
               m.node = {ImportedRow.Origin} AND {RowOrder.MailAddresses.IsLatest("m")},
-              {WasTold} OR {Delegation.IsUsed} OR NOT {MailSubscriptions.IsOn("a.id", Subscription.Announcements)}
+              m.node <> {ImportedRow.Origin} OR {WasTold} OR {Delegation.IsUsed}
+                OR NOT {MailSubscriptions.IsOn("a.id", Subscription.Announcements)}
             FROM mail_address m {index} STRAIGHT_JOIN account a ON a.id = m.account_id
             WHERE {which} AND m.confirmed ORDER BY m.id LIMIT {ReadAtOnce}
             """;
@@ -85,6 +86,6 @@ public sealed class MoveRecipients(BoardDatabase database)
     }
 
     /// <param name="IsImported">An import wrote it, and nothing has replaced it.</param>
-    /// <param name="IsSettled">Its account needs no announcement.</param>
+    /// <param name="IsSettled">It was confirmed on this board, or its account needs no announcement.</param>
     private sealed record Row(Guid Id, AccountAddress Of, bool IsImported, bool IsSettled);
 }
