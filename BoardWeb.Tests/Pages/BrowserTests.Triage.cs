@@ -40,7 +40,7 @@ public sealed partial class BrowserTests
 
         await KeysAsync(page, "jxjxsnever{Enter}");
         await Assertions.Expect(page.Locator("#triage [role=alert]")).ToContainTextAsync("“Question 3”, “Question 4”: Choose one of");
-        await KeysAsync(page, "swait{Enter}");
+        await KeysAsync(page, "sdon{Enter}");
         await Assertions.Expect(page.Locator(".finished .select-row:checked")).ToHaveCountAsync(2);
         await Assertions.Expect(page.Locator(".topic .title")).ToHaveTextAsync(["Question 0", "Question 3", "Question 4", "Question 5"]);
         await Assertions.Expect(page.Locator("#triage [role=alert]")).ToHaveCountAsync(0);
