@@ -114,6 +114,10 @@ public sealed class FigureTests : IAsyncLifetime
         await bob.RefusedAsync(404, "GET figures?channel=staff");
         Assert.DoesNotContain("Staff", (await bob.Browser.GoAsync("/admin/figures")).QuerySelector("#figure-filter")!.TextContent);
         Assert.Equal("1 1 1 0 0 ", Line((await FiguresAsync(ada, "channel=staff"))["total"]!));
+
+        await ada.CallAsync($"POST accounts/{ann.Id}/close", new { name = ann.Name, posts = "anonymous" });
+        Assert.Equal(4, (int)(await FiguresAsync(ada))["total"]!["newMembers"]!);
+        Assert.Equal("4", (await ada.Browser.GoAsync("/admin")).QuerySelector("#joined b")!.TextContent);
     }
 
     private async Task<JsonNode> FiguresAsync(TestAccount reader, string query = "")

@@ -1,13 +1,14 @@
 using System.Security.Claims;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
-using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Reading.Activity;
 
 namespace Connect.BoardWeb.Moderation.Figures;
 
 /// <summary>Reads the figures by month and channel, for the page and the API (docs/use/administration.md).</summary>
-public sealed class FigureReader(BoardGrowth growth, MemberDirectory members, ChannelReader channels, TimeProvider time)
+public sealed class FigureReader(BoardGrowth growth, BoardDatabase database, ChannelReader channels, TimeProvider time)
 {
     public static Refusal StillCounting => new(StatusCodes.Status503ServiceUnavailable, T["Figures.StillCounting"]);
 
@@ -53,7 +54,7 @@ public sealed class FigureReader(BoardGrowth growth, MemberDirectory members, Ch
         // The index and the database server work at the same time.
         var counting = growth.ByMonthAsync(user, channel?.IdsWithSubchannels(user) ?? [], cancel);
         var solving = growth.SolvedAsync(cancel);
-        var joining = JoinedAsync(isWanted: channel is null && user.May(Right.ReadRecords), last, cancel);
+        var joining = JoinedAsync(isWanted: channel is null && user.May(Right.ReadRecords), cancel);
         await Task.WhenAll(counting, solving, joining);
         if (await counting is not { } tally)
             return null;
@@ -76,17 +77,11 @@ public sealed class FigureReader(BoardGrowth growth, MemberDirectory members, Ch
     }
 
     /// <summary>The new accounts of the months that have some; null if they are not wanted.</summary>
-    private async Task<Dictionary<CalendarMonth, int>?> JoinedAsync(bool isWanted, CalendarMonth last, CancellationToken cancel)
+    private async Task<Dictionary<CalendarMonth, int>?> JoinedAsync(bool isWanted, CancellationToken cancel)
     {
         if (!isWanted)
             return null;
-        var table = await members.CurrentAsync(cancel);
-        // The authors of imported emails have the time 0. They have never joined.
-        return CalendarMonth
-            .Earliest.Through(last)
-            .Skip(1)
-            .Select(month => (Month: month, Count: month.Sum(table.JoinedOn)))
-            .Where(each => each.Count > 0)
-            .ToDictionary();
+        var days = await database.ReadAsync(JoinedAccounts.ByDay, cancel);
+        return days.GroupBy(each => CalendarMonth.Of(each.Day)).ToDictionary(month => month.Key, month => month.Sum(each => each.Count));
     }
 }

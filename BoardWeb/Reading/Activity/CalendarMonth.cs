@@ -6,9 +6,6 @@ namespace Connect.BoardWeb.Reading.Activity;
 /// <param name="Number">The months since January of the year 0.</param>
 public readonly record struct CalendarMonth(int Number)
 {
-    /// <summary>No id has an earlier time.</summary>
-    public static readonly CalendarMonth Earliest = Of(DateTimeOffset.UnixEpoch);
-
     /// <summary>Some browsers have no control for months, so people type them.</summary>
     private static readonly string[] Formats = ["yyyy-M", "yyyy-M-d", "yyyy/M", "M/yyyy", "M.yyyy"];
 
@@ -16,7 +13,7 @@ public readonly record struct CalendarMonth(int Number)
 
     public static CalendarMonth Of(DateTimeOffset time) => Of(time.UtcDateTime);
 
-    /// <summary>Null unless the text names a month since <see cref="Earliest"/>.</summary>
+    /// <summary>Null unless the text names a month since 1970, the earliest time of an id.</summary>
     public static CalendarMonth? Parse(string? text) =>
         DateTime.TryParseExact(text?.Trim(), Formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day)
         && day >= DateTime.UnixEpoch
@@ -26,13 +23,6 @@ public readonly record struct CalendarMonth(int Number)
     /// <summary>This month, the last one, and all between them.</summary>
     public IEnumerable<CalendarMonth> Through(CalendarMonth last) =>
         Enumerable.Range(Number, Math.Max(0, last.Number - Number + 1)).Select(number => new CalendarMonth(number));
-
-    /// <summary>Adds up a number that each day has.</summary>
-    public int Sum(Func<DateTime, int> of)
-    {
-        var first = FirstDay;
-        return Enumerable.Range(0, DateTime.DaysInMonth(first.Year, first.Month)).Sum(day => of(first.AddDays(day)));
-    }
 
     /// <summary>Like <c>2026-03</c>.</summary>
     public override string ToString() => FirstDay.ToString("yyyy-MM", CultureInfo.InvariantCulture);
