@@ -1,7 +1,7 @@
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.Node.Database;
 using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Ideas;
