@@ -5,6 +5,7 @@ using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api.Health;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Reactions;
@@ -316,6 +317,22 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
     }
 
     [Fact]
+    public async Task After_a_move_into_a_long_topic_pages_do_not_wait_until_its_posts_are_checked_for_parts()
+    {
+        var (attached, topic) = (crowd.Node.Service<PostsWithParts>(), await crowd.TopicAsync(crowd.General));
+        await crowd.WriteAsync(next => Enumerable.Range(0, People).Select(_ => crowd.Post(next(), topic)));
+        await CompleteAsync();
+        var note = new RowChange(CoreTables.ImportNote, 1, Guid.CreateVersion7(), [Ids.Bytes(topic)]);
+
+        Assert.InRange(await crowd.RowsAsync(() => attached.ApplyAsync([note], default)), 1, People);
+
+        // The reading in the background must not count in another test.
+        await CompleteAsync();
+
+        Task CompleteAsync() => Wait.UntilAsync(() => Task.FromResult(attached.IsComplete), "the parts of all posts are known");
+    }
+
+    [Fact]
     public async Task The_approvals_of_a_selection_share_their_statements()
     {
         const int Selected = 100;
@@ -334,14 +351,17 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
     {
         const string Type = "application/zip";
         var (space, by) = (crowd.Node.Service<FileSpace>(), crowd.Accounts[7]);
-        await crowd.WriteAsync(next => Enumerable.Range(0, People).Select(_ => Upload(next(), next())));
-        var expected = new SpaceUse(People, 3 * People);
+        var files = await crowd.WriteAsync(next => Enumerable.Range(0, People).Select(i => Upload(next(), i % 1000 == 0 ? 1000 : 0)));
+        var expected = new SpaceUse(People, People);
 
         Assert.Equal(expected, (await space.ByTypeAsync(default)).Single(each => each.Type == Type).Use);
         Assert.Equal(new SpaceOfPerson(by, "Person8", expected), (await space.ByPersonAsync(default))[0]);
         Assert.InRange(await crowd.StatementsAsync(() => space.ByTypeAsync(default)), 4, 8);
+        var largest = await space.LargestAsync(null, default);
+        Assert.Equal(FileSpace.Listed, largest.Count);
+        Assert.Equal([files[0].Id, files[1000].Id, files[2000].Id], largest.Take(3).Select(file => file.Id));
 
-        NewRow Upload(Guid id, Guid bytes) => new(id, CoreTables.File, [by, "a.zip", Type, new byte[32], bytes, 3, 0, 0, null, 0, 0, 0]);
+        NewRow Upload(Guid id, int size) => new(id, CoreTables.File, [by, "a.zip", Type, new byte[32], id, size, 0, 0, null, 0, 0, 0]);
     }
 
     /// <summary>A board with many accounts on a server of its own, on which only the tests cause work.</summary>

@@ -23,6 +23,9 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
     /// <summary>The number of rows in one query.</summary>
     private const int ReadAtOnce = 20_000;
 
+    /// <summary>The number of posts that are checked after a move, while pages wait. Longer topics are left to the background.</summary>
+    private const int MaxChecked = 1000;
+
     /// <summary>An import resets it many times in a second.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
@@ -64,7 +67,7 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
                 if (Parts[i].Source == change.Table)
                     Add(change.IdIn("post_id"), i);
         var topics = changes.Where(change => change.Table == CoreTables.ImportNote).Select(note => note.IdIn("topic_id")).ToHashSet();
-        if (changes.Any(change => change.IsImport))
+        if (changes.Any(change => change.IsImport) || (topics.Count > 0 && await database.ReadAsync(c => AreLong(c, topics), cancel)))
             await ResetAsync(cancel);
         else if (topics.Count > 0)
             await ReadTopicsAsync(topics, cancel);
@@ -100,6 +103,13 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
         }
     }
 
+    private static bool AreLong(DbConnection connection, IEnumerable<Guid> topics) =>
+        connection.ExecuteScalar<int?>(
+            "SELECT 1 FROM post FORCE INDEX (by_topic) WHERE topic_id IN @topics LIMIT 1 OFFSET @MaxChecked",
+            new { topics = topics.Select(Ids.Bytes), MaxChecked }
+        )
+            is not null;
+
     private static (int First, int Second) BitsOf(Guid post, int part) =>
         (HashCode.Combine(post, part) & (Bits - 1), HashCode.Combine(part, post) & (Bits - 1));
 
@@ -128,15 +138,8 @@ public sealed class PostsWithParts(BoardDatabase database, ChangeFeed feed, IEnu
         if (queries.Count == 0)
             return;
         var sql = string.Join(" UNION ALL ", queries);
-        try
-        {
-            foreach (var (post, part) in await database.ReadAsync(c => c.QueryOnce<(byte[], int)>(sql), cancel))
-                Add(Ids.Of(post), part);
-        }
-        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
-        {
-            await ResetAsync(cancel); // a topic that is too long for one query must not stop the feed
-        }
+        foreach (var (post, part) in await database.ReadAsync(c => c.QueryOnce<(byte[], int)>(sql), cancel))
+            Add(Ids.Of(post), part);
     }
 
     private async Task ReadAsync(Table table, int part, CancellationToken cancel)

@@ -30,7 +30,7 @@ public sealed class FileSpace(BoardDatabase database, TimeProvider time)
     /// <summary>The length of the lists of people and of files.</summary>
     public const int Listed = 20;
 
-    /// <summary>The number of files that one query adds up. It must end within the deadline of a page.</summary>
+    /// <summary>The number of files that one query reads. It must end within the deadline of a page.</summary>
     private const int SummedAtOnce = 2000;
 
     private const string InRange = "f.id > @after AND f.id <= @last";
@@ -74,7 +74,7 @@ public sealed class FileSpace(BoardDatabase database, TimeProvider time)
               FROM file f FORCE INDEX (PRIMARY) WHERE {InRange} AND {IsKept}
             ) s GROUP BY s.type, s.in_bucket
             """;
-        var rows = await InRangesAsync<(string Type, long InBucket, long Files, long Bytes)>(sql, cancel);
+        var rows = await InRangesAsync((c, range) => c.Query<(string Type, long InBucket, long Files, long Bytes)>(sql, range), cancel);
         var groups = rows.GroupBy(row => (row.Type, row.InBucket), row => new SpaceUse(row.Files, row.Bytes));
         return [.. groups.Select(same => new SpaceOfType(same.Key.Type, same.Key.InBucket == 1, SpaceUse.Sum(same)))];
     }
@@ -86,7 +86,7 @@ public sealed class FileSpace(BoardDatabase database, TimeProvider time)
             SELECT f.author_id, COUNT(*) AS files, {Bytes} AS bytes FROM file f FORCE INDEX (PRIMARY)
             WHERE {InRange} AND {IsKept} AND NOT {FileReader.MayBePrivate} GROUP BY f.author_id
             """;
-        var most = (await InRangesAsync<(byte[] Author, long Files, long Bytes)>(sql, cancel))
+        var most = (await InRangesAsync((c, range) => c.Query<(byte[] Author, long Files, long Bytes)>(sql, range), cancel))
             .GroupBy(row => Ids.Of(row.Author), row => new SpaceUse(row.Files, row.Bytes))
             .Select(theirs => (Id: theirs.Key, Use: SpaceUse.Sum(theirs)))
             .OrderByDescending(person => person.Use.Bytes)
@@ -106,18 +106,22 @@ public sealed class FileSpace(BoardDatabase database, TimeProvider time)
     }
 
     /// <param name="author">Null for the files of everybody.</param>
-    public Task<List<LargeFile>> LargestAsync(Guid? author, CancellationToken cancel)
+    public async Task<List<LargeFile>> LargestAsync(Guid? author, CancellationToken cancel)
     {
-        var which = author is null ? "TRUE" : $"f.author_id = @id AND NOT {FileReader.IsUnsent}";
-        return database.ReadAsync(c => Largest(c, which, author ?? Guid.Empty), cancel);
+        if (author is { } id)
+            return await database.ReadAsync(c => Largest(c, $"f.author_id = @id AND NOT {FileReader.IsUnsent}", WithId(id)), cancel);
+        var found = await InRangesAsync((c, range) => Largest(c, InRange, range), cancel);
+        return [.. found.OrderByDescending(f => (f.Bytes, f.Id)).Take(Listed).OrderByDescending(f => f.Bytes).ThenBy(f => f.Id)];
     }
 
     /// <summary>Null unless <see cref="LargestAsync"/> could list a file with this content.</summary>
     public Task<LargeFile?> FindAsync(Guid content, CancellationToken cancel) =>
-        database.ReadAsync(c => Largest(c, "f.content_id = @id", content).FirstOrDefault(), cancel);
+        database.ReadAsync(c => Largest(c, "f.content_id = @id", WithId(content)).FirstOrDefault(), cancel);
+
+    private static DynamicParameters WithId(Guid id) => new(new { id = Ids.Bytes(id) });
 
     /// <summary>The rows of a query for each <see cref="InRange"/> of all files.</summary>
-    private async Task<List<T>> InRangesAsync<T>(string sql, CancellationToken cancel)
+    private async Task<List<T>> InRangesAsync<T>(Func<DbConnection, object, IEnumerable<T>> query, CancellationToken cancel)
     {
         var end = $"SELECT id FROM file WHERE id > @after ORDER BY id LIMIT 1 OFFSET {SummedAtOnce - 1}";
         List<T> rows = [];
@@ -125,29 +129,26 @@ public sealed class FileSpace(BoardDatabase database, TimeProvider time)
         {
             var last = await database.ReadAsync(c => c.QueryFirstOrDefault<byte[]>(end, new { after }), cancel);
             var range = new { after, last = last ?? Ids.Bytes(Guid.AllBitsSet) };
-            rows.AddRange(await database.ReadAsync(c => c.Query<T>(sql, range), cancel));
+            rows.AddRange(await database.ReadAsync(c => query(c, range), cancel));
             after = last;
         }
         return rows;
     }
 
-    private static List<LargeFile> Largest(DbConnection connection, string which, Guid id)
+    private static List<LargeFile> Largest(DbConnection connection, string which, object values)
     {
         var sql = $"""
             SELECT s.id, s.content_id, IF(s.is_unused, NULL, s.name) AS name, s.type, s.bytes, s.author_id,
               {NameQueries.Shown("a")} AS author FROM (
               SELECT f.id, f.content_id, f.name, f.type, CAST(f.size + f.shown_size AS SIGNED) AS bytes,
                 {FileReader.IsUnused} AS is_unused, IF({FileReader.IsUnsent}, NULL, f.author_id) AS author_id
-              FROM file f WHERE {which} AND {IsListed} ORDER BY f.size DESC, f.id DESC LIMIT {Listed}
+              FROM file f WHERE {which} AND {IsListed} ORDER BY bytes DESC, f.id DESC LIMIT {Listed}
             ) s LEFT JOIN account a ON a.id = s.author_id ORDER BY s.bytes DESC, s.id
             """;
         return
         [
             .. connection
-                .Query<(byte[] Id, byte[] Content, string? Name, string Type, long Bytes, byte[]? By, string? Author)>(
-                    sql,
-                    new { id = Ids.Bytes(id) }
-                )
+                .Query<(byte[] Id, byte[] Content, string? Name, string Type, long Bytes, byte[]? By, string? Author)>(sql, values)
                 .Select(r => new LargeFile(
                     Ids.Of(r.Id),
                     Ids.Of(r.Content),
