@@ -13,11 +13,12 @@ internal static class HtmlExport
         {
             using var export = new SiteExport(url, token, folder);
             await TransferDisplay.RunAsync(error, "Exporting", "pages", () => new(null, export.Pages), () => export.ReadAsync(cancel));
+            await TransferDisplay.RunAsync(error, "Copying", "files", () => new(null, export.Files), () => export.DownloadAsync(cancel));
             await TransferDisplay.RunAsync(
                 error,
                 "Writing",
-                "pages and files",
-                () => new((double)export.WrittenPages / export.Pages, export.WrittenPages + export.Files),
+                "pages",
+                () => new((double)export.WrittenPages / export.Pages, export.WrittenPages),
                 () => export.WriteAsync(cancel)
             );
             await error.WriteLineAsync(

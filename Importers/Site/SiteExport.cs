@@ -55,7 +55,12 @@ internal sealed class SiteExport : IDisposable
         }
     }
 
-    /// <summary>After <see cref="ReadAsync"/>: writes the pages with their files, and replaces the earlier export.</summary>
+    /// <summary>After <see cref="ReadAsync"/>: gets the uploads that the pages use.</summary>
+    /// <inheritdoc cref="BoardClient.ImportAsync" path="/exception"/>
+    public Task DownloadAsync(CancellationToken cancel) =>
+        _files.PrefetchAsync(_folder.Index.Pages.SelectMany(page => SiteHtml.UploadsIn(page.Html).Distinct()), cancel);
+
+    /// <summary>At last: writes the pages, gets what else they need, and replaces the earlier export.</summary>
     /// <inheritdoc cref="BoardClient.ImportAsync" path="/exception"/>
     public async Task WriteAsync(CancellationToken cancel)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text.RegularExpressions;
 using Connect.Importers.Transfer;
@@ -13,23 +14,47 @@ internal sealed partial class SiteFiles(SiteFolder folder, BoardClient administr
     /// <summary>A download is begun so often if its connection ends.</summary>
     private const int Attempts = 5;
 
+    /// <summary>Most of a download is waiting. More at a time would slow down the readers of the board.</summary>
+    private const int AtOnce = 3;
+
+    /// <summary>The index takes one caller at a time, so it learns of this many downloads together.</summary>
+    private const int GroupSize = 100;
+
+    private int _count;
+
     /// <summary>The number of downloaded files. Any thread can read it.</summary>
-    public int Count { get; private set; }
+    public int Count => Volatile.Read(ref _count);
+
+    /// <summary>Downloads several files at a time, so that <see cref="UploadAsync"/> finds them.</summary>
+    public async Task PrefetchAsync(IEnumerable<(Guid Id, string Name)> uploads, CancellationToken cancel)
+    {
+        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel };
+        foreach (var group in uploads.Where(upload => !folder.Index.HasAnswer(AddressOf(upload.Id, upload.Name))).Chunk(GroupSize))
+        {
+            var paths = new ConcurrentDictionary<string, string?>();
+            // Two names of one file can have the same path.
+            await Parallel.ForEachAsync(
+                group.Distinct().GroupBy(upload => upload.Id),
+                options,
+                async (versions, until) =>
+                {
+                    foreach (var (id, name) in versions)
+                        paths[AddressOf(id, name)] = await DownloadAsync(id, name, until);
+                }
+            );
+            foreach (var (address, path) in paths)
+                folder.Index.AddAnswer(address, path);
+        }
+    }
 
     /// <param name="name">Escaped, as in its address.</param>
     /// <returns>Null if guests cannot see the file.</returns>
     public async Task<SiteLink?> UploadAsync(Guid id, string name, CancellationToken cancel)
     {
-        var plain = Uri.UnescapeDataString(name);
-        var address = $"/api/v1/export/site/files/{id}?name={Uri.EscapeDataString(plain)}";
-        var path = await folder.Index.OnceAsync(
-            address,
-            () => DownloadAsync(administrator, address, type => SitePaths.OfUpload(id, plain, type), cancel)
-        );
-        if (path is null)
+        if (await folder.Index.OnceAsync(AddressOf(id, name), () => DownloadAsync(id, name, cancel)) is not { } path)
             return null;
         var isPicture = FileKind.PictureEndings.Contains(Path.GetExtension(path)[1..]);
-        return SiteLink.To(path) with { Download = isPicture ? null : plain };
+        return SiteLink.To(path) with { Download = isPicture ? null : Uri.UnescapeDataString(name) };
     }
 
     /// <summary>A stylesheet with its fonts, a script, a drawing, or the picture of a preview.</summary>
@@ -49,6 +74,12 @@ internal sealed partial class SiteFiles(SiteFolder folder, BoardClient administr
         );
         return saved is null ? null : SiteLink.To(saved);
     }
+
+    private static string AddressOf(Guid id, string name) =>
+        $"/api/v1/export/site/files/{id}?name={Uri.EscapeDataString(Uri.UnescapeDataString(name))}";
+
+    private Task<string?> DownloadAsync(Guid id, string name, CancellationToken cancel) =>
+        DownloadAsync(administrator, AddressOf(id, name), type => SitePaths.OfUpload(id, Uri.UnescapeDataString(name), type), cancel);
 
     /// <param name="pathOf">Gets the media type, and returns null if the site takes no such file.</param>
     private async Task<string?> DownloadAsync(BoardClient client, string address, Func<string?, string?> pathOf, CancellationToken cancel)
@@ -71,7 +102,7 @@ internal sealed partial class SiteFiles(SiteFolder folder, BoardClient administr
             {
                 continue;
             }
-            Count++;
+            Interlocked.Increment(ref _count);
             return path;
         }
     }

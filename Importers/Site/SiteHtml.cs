@@ -12,6 +12,10 @@ internal static partial class SiteHtml
     public static HashSet<string> AnchorsIn(string html) =>
         [.. Anchor().Matches(html).Select(anchor => WebUtility.HtmlDecode(anchor.Groups["name"].Value))];
 
+    /// <summary>Most of the uploads that a page uses, with their names as in an address.</summary>
+    public static IEnumerable<(Guid Id, string Name)> UploadsIn(string html) =>
+        Upload().Matches(html).Select(upload => (Guid.Parse(upload.Groups["id"].ValueSpan), upload.Groups["name"].Value));
+
     /// <summary>A link without a target becomes text, a picture its description, and all else is left out.</summary>
     /// <param name="resolve">Gets an address, and whether the page loads it. It returns null if the site does not have it.</param>
     public static async Task<string> RewriteAsync(string html, Func<string, bool, Task<SiteLink?>> resolve)
@@ -79,4 +83,7 @@ internal static partial class SiteHtml
 
     [GeneratedRegex("""<\w+(?>\s+[\w-]+(?:="[^"]*")?)*?\s+(?:id|name)="(?<name>[^"]+)["]""")]
     private static partial Regex Anchor();
+
+    [GeneratedRegex("""="/f/(?<id>[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/(?<name>[\w.%-]{1,1000})["]""")]
+    private static partial Regex Upload();
 }

@@ -94,13 +94,18 @@ internal sealed class SiteIndex : IDisposable
     public List<(string Path, string Post)> PagesOf(string? topic) =>
         _database.Query<(string, string)>("SELECT path, post FROM page WHERE topic = @topic ORDER BY id", new { topic }).AsList();
 
+    public bool HasAnswer(string address) => Exists("SELECT 1 FROM answer WHERE address = @address", new { address });
+
+    public void AddAnswer(string address, string? result) =>
+        _database.Execute("INSERT OR IGNORE INTO answer VALUES (@address, @result)", new { address, result });
+
     /// <summary>Asks the board only once about an address.</summary>
     public async Task<string?> OnceAsync(string address, Func<Task<string?>> ask)
     {
         if (_database.Query<string?>("SELECT result FROM answer WHERE address = @address", new { address }).AsList() is [var known])
             return known;
         var result = await ask();
-        _database.Execute("INSERT OR IGNORE INTO answer VALUES (@address, @result)", new { address, result });
+        AddAnswer(address, result);
         return result;
     }
 
