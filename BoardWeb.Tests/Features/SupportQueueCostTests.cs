@@ -29,28 +29,12 @@ public sealed class SupportQueueCostTests
             await writes.WriteAsync(new(next => [.. Enumerable.Range(0, TopicsInBatch).SelectMany(number => TopicOf(next, number))]));
         }
         await board.TickAsync();
-        var watch = System.Diagnostics.Stopwatch.StartNew(); //TMP
         await writes.WriteAsync(new(next => [new NewDecision(next(), channel, ChannelKinds.Kind, "support", asker, "")]));
-        await board.TickAsync(); //TMP
-        File.AppendAllText("/tmp/q_cost.txt", $"reset {watch.ElapsedMilliseconds}\n"); //TMP
         using var http = board.Client();
         http.DefaultRequestHeaders.Add("Cookie", $"connect={browser.Cookie("connect")}");
         http.DefaultRequestHeaders.Add("Accept-Encoding", "gzip");
 
         var (latest, queue) = (await LeastAsync("/c/help?sort=latest"), await LeastAsync("/c/help/list"));
-        foreach (var a in new[] { "/", "/c/help?sort=latest", "/c/help/list", "/", "/c/help?sort=latest", "/c/help/list" }) //TMP
-        { //TMP
-            await board.TickAsync(); //TMP
-            var times = new List<double>(); //TMP
-            for (var i = 0; i < 200; i++) //TMP
-            { //TMP
-                watch.Restart(); //TMP
-                await http.GetByteArrayAsync(a); //TMP
-                times.Add(watch.Elapsed.TotalMilliseconds); //TMP
-            } //TMP
-            times.Sort(); //TMP
-            File.AppendAllText("/tmp/q_cost.txt", $"{a} {times[10]} {times[100]} {latest} {queue}\n"); //TMP
-        } //TMP
 
         Assert.InRange(queue.Statements, 0, latest.Statements);
         Assert.InRange(queue.Bytes, 0, 2 * latest.Bytes);
