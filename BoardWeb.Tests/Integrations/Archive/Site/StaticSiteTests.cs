@@ -224,11 +224,13 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         async Task<JsonNode> FileAsync() => await UploadAsync(admin, $"{++number}.txt", Encoding.UTF8.GetBytes($"UNSEEN file {number}"));
         async Task<string> TextAsync() => $"UNSEEN {(await FileAsync())["markdown"]}";
 
-        var token = await CallAsync(admin, "POST tokens", """{"account":"Bob"}""");
+        var token = await CallAsync(admin, "POST tokens", """{"account":"Bob","unlimited":true}""");
         using var bob = board.Node.Client($"{token["token"]}");
         await CallAsync(admin, "POST channels", """{"slug":"unseen","title":"UNSEEN channel","audience":"members"}""");
-        var file = await FileAsync();
-        var hidden = await TopicAsync(admin, "unseen", "UNSEEN title", $"{file["markdown"]}");
+        var hidden = await TopicAsync(admin, "unseen", "UNSEEN title", await TextAsync());
+        // A public link by its owner would make it public.
+        var file = await UploadAsync(bob, "bob.txt", "UNSEEN file of Bob"u8.ToArray());
+        await ReplyAsync(bob, $"{hidden["id"]}", $"{file["markdown"]}");
         await CallAsync(admin, $"PUT topics/{hidden["id"]}/tags", """{"tags":["unseen","tea"]}""");
         await CallAsync(admin, "POST conversations", $$"""{"to":["Bob"],"title":"UNSEEN talk","body":{{Json(await TextAsync())}}}""");
         await CallAsync(admin, $"POST topics/{topic}/notes", $$"""{"body":{{Json(await TextAsync())}}}""");
