@@ -59,11 +59,6 @@ public sealed partial class BrowserTests
         await CheckMenuAsync("topic-phone");
         await page.GetByRole(AriaRole.Option, new() { Name = "Assign to me" }).ClickAsync();
         await Assertions.Expect(page.Locator("[data-menu=assignee]:focus")).ToContainTextAsync(mona.Name);
-        await page.SetViewportSizeAsync(1200, 620); //SHOT
-        await KeysAsync(page, "a"); //SHOT
-        await CheckMenuAsync("topic"); //SHOT
-        await page.GotoAsync($"/triage?menu=assignee&selected={topics[0]}"); //SHOT
-        await page.ScreenshotAsync(new() { Path = "/tmp/t2/shots/triage-plain.png" }); //SHOT
 
         async Task OpenWithMenusAsync(string address)
         {
@@ -75,7 +70,6 @@ public sealed partial class BrowserTests
         {
             await Assertions.Expect(page.GetByRole(AriaRole.Option, new() { Name = "Assign to me" })).ToBeInViewportAsync();
             await ShowAsync(page, $"triage-{name}", fullPage: false);
-            await page.ScreenshotAsync(new() { Path = $"/tmp/t2/shots/triage-{name}.png" }); //SHOT
             // Axe takes a link that is half under the menu for a small one.
             Assert.All(await BarriersAsync(page, Wcag), barrier => Assert.StartsWith("target-size", barrier));
             Assert.True(await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
