@@ -40,7 +40,8 @@ public sealed class ForumMoveTests
         Assert.Equal(counts.ToJsonString(), new MoveReport(forum, forum.Options, dry).Json()["counts"]!.ToJsonString());
         Assert.Equal(
             "people 5/5 groups 1/1 channels 3/3 topics 3/4 posts 7/11 conversations 1/1 messages 1/2 "
-                + "files 4/5 likes 1/2 tags 3/4 polls 2/2 votes 8/8 bans 1/1",
+                + "files 4/5 likes 1/2 tags 3/4 polls 2/2 votes 8/8 bans 1/1 "
+                + "sign-ins 0/0 subscriptions 0/0 templates 0/0 idea-votes 0/0 assignments 0/0",
             string.Join(' ', counts.AsObject().Select(c => $"{c.Key} {c.Value!["imported"]}/{c.Value["read"]}"))
         );
         Assert.Equal(0, (await forum.ImportAsync(board)).Report.Written);
