@@ -94,8 +94,8 @@ public sealed class MoveAnnouncementTests : IAsyncLifetime
         );
         await ImportAsync("Ben again", "Ben@old.example");
         await ImportAsync("Cleo", "cleo@old.example");
-        await CallbackStage.SeeAsync(A, "n2", "n1");
-        await CallbackStage.SeeAsync(_stage.Ring.B, "n2", "n1");
+        await A.Service<JobRunner>().StopAsync(default);
+        await CallbackStage.SeeAsync(_stage.Ring.B, "n2");
         await owner.GoAsync(Page);
         await PressSendAsync(owner, await owner.FollowAsync($"#move {Link}"));
         await owner.SendAsync("#confirm", ("Confirmed", "true"));
