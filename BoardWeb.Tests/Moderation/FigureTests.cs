@@ -4,24 +4,26 @@ using System.Text.Json.Nodes;
 using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Tests.Applications;
+using Connect.BoardWeb.Tests.Features;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Settings;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Moderation;
 
 /// <summary>The figures by month and channel. They count the whole board, so these tests have a ring of their own.</summary>
 [Trait("Run", "slow")]
-public sealed class FigureTests : IAsyncLifetime
+public sealed class FigureTests
 {
-    private readonly OwnStage _stage = new(Node.Settings.Engine.MariaDB);
+    private OwnStage _stage = null!;
 
-    public ValueTask InitializeAsync() => _stage.InitializeAsync();
-
-    public ValueTask DisposeAsync() => _stage.DisposeAsync();
-
-    [Fact]
-    public async Task The_figures_have_all_months_since_the_first_imported_post_and_count_only_what_their_reader_sees()
+    [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
+    public async Task The_figures_have_all_months_since_the_first_imported_post_and_count_only_what_their_reader_sees(string engine)
     {
+        Assert.SkipWhen(engine == nameof(Engine.MySQL) && Server.MySqlPrefix is null, "There is no MySQL: scripts/get-mysql fetches one.");
+        await using var stage = new OwnStage(Enum.Parse<Engine>(engine));
+        _stage = stage;
+        await stage.InitializeAsync();
         using var ada = await TestAccount.NewAsync(_stage, _stage.A, "administrator");
         using var ann = await TestAccount.NewAsync(_stage, _stage.A);
         using var bob = await TestAccount.NewAsync(_stage, _stage.A);
@@ -56,6 +58,21 @@ public sealed class FigureTests : IAsyncLifetime
         await bob.RefusedAsync(403, "GET figures");
         await PageAsync(ada, longAgo.Year, months.Count);
         await HiddenRowsAsync(ada, ann, bob, open);
+        await StatusesAsync(ada, bob);
+    }
+
+    private async Task StatusesAsync(TestAccount ada, TestAccount bob)
+    {
+        var slug = await IdeaTests.ChannelAsync(ada, "support");
+        var (topic, _) = await bob.TopicAsync(slug, "Broken");
+        await ada.CallAsync($"PATCH topics/{topic}/idea", new { status = "declined" });
+        Assert.Equal(0, await SolvedAsync());
+        await ada.CallAsync($"PATCH topics/{topic}/idea", new { status = "done" });
+        Assert.Equal(1, await SolvedAsync());
+        await bob.ReplyAsync(topic, "It is still broken");
+        Assert.Equal(0, await SolvedAsync());
+
+        async Task<int> SolvedAsync() => (int)(await FiguresAsync(ada, $"channel={slug}"))["total"]!["solved"]!;
     }
 
     private static string Line(JsonNode figures) =>

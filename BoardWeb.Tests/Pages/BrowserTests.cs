@@ -109,7 +109,6 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
             .Expect(bob.GetByRole(AriaRole.Switch, new() { Name = "Show when I am online", Checked = false }))
             .ToBeVisibleAsync();
         await bob.GotoAsync($"/t/{topic}");
-        await (await OpenAsync(ring.B)).GotoAsync($"/t/{topic}");
         await Assertions.Expect(bob.Locator("#here")).ToContainTextAsync(annsName);
         await Assertions.Expect(bob.Locator("#here")).Not.ToContainTextAsync(bobsName);
 

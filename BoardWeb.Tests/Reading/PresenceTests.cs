@@ -69,12 +69,13 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         var ann = await PersonAsync(mariaDb.A, "Ann");
         using var hers = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live", session: ann.Session);
         await UntilAsync(hers, line => line.Length == 0);
+        using var guest = new PlainBrowser(mariaDb.A.Url);
+        Assert.Equal("Here now (1): 1 member", (await guest.GoAsync($"/t/{topic}")).QuerySelector("#here")!.TextContent);
 
         using var stream = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live");
         await UntilAsync(stream, line =>
             line.Contains("1 guest", StringComparison.Ordinal) && IsEqual("Here now (2): 1 member; 1 guest", line)
         );
-        using var guest = new PlainBrowser(mariaDb.A.Url);
         Assert.Equal("Here now (2): 1 member; 1 guest", (await guest.GoAsync($"/t/{topic}")).QuerySelector("#here")!.TextContent);
         var side = (await guest.GoAsync("/")).QuerySelector("#board-here")!;
         Assert.Matches(@"\d members?", side.TextContent);
@@ -135,6 +136,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         var account = await browser.SendAsync("#shown", ("Shown", "false"));
         Assert.Equal("true", account.QuerySelector("#shown [name=Shown]")!.GetAttribute("value"));
         await UntilAsync(stage, anns, line => line.Length == 0);
+        await UntilAsync(stage, bobs, line => line == $"Here now (1): {ann.Name}");
         await browser.SendAsync("#shown", ("Shown", "false"));
         await browser.SendAsync("#shown", ("Shown", "true"));
         await browser.SendAsync("#shown", ("Shown", "perhaps"));

@@ -23,7 +23,7 @@ internal sealed class IdeasFeature : Feature
         services.AddSingleton(IdeaChannels.Ideas).AddSingleton(IdeaChannels.Support);
         services.AddSingleton<IdeaChannels>().AddSingleton<IUndoRule, KindUndoing>();
         services.AddProjection<IdeaDirectory>().AddProjection<IdeaVotes>().AddSingleton<ICommitments, IdeaCommitments>();
-        services.AddSingleton<SupportRequests>().AddSingleton<ISearchFilter, UnsolvedFilter>();
+        services.AddSingleton<SupportRequests>().AddSingleton<ISearchFilter, UnsolvedFilter>().AddSingleton<IDoneTopics, DoneTopics>();
         services.AddSingleton<ITopicPart, IdeaDetails>().AddSingleton<IdeaLists>().AddSingleton<IdeaWriter>();
         services.AddJobs<AssignmentNotices>().AddSingleton<AssignmentEndings>().AddSingleton<INoticeDetails, AssignmentTitles>();
         services.AddSingleton(AssignmentNotices.Ended).AddSingleton(AssignmentNotices.Resumed);

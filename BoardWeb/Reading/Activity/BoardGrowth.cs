@@ -14,6 +14,7 @@ public sealed class BoardGrowth(
     TopicDirectory directory,
     MergedAccounts merged,
     IAnsweredTopics answered,
+    IDoneTopics done,
     TimeProvider time
 )
 {
@@ -54,12 +55,12 @@ public sealed class BoardGrowth(
     public Task<PostTally?> ByMonthAsync(Viewer viewer, IReadOnlyList<Guid> channels, CancellationToken cancel) =>
         TallyAsync(at => CalendarMonth.Of(at).Number, viewer, new(null, channels, []), cancel);
 
-    /// <summary>The topics with an accepted answer, whoever can see them.</summary>
+    /// <summary>The topics with an accepted answer or the status <c>done</c>, whoever can see them.</summary>
     public async Task<HashSet<Guid>> SolvedAsync(CancellationToken cancel)
     {
         var solved = new HashSet<Guid>();
         foreach (var some in (await directory.CurrentAsync(cancel)).AllIds().Chunk(TopicsAtOnce))
-            solved.UnionWith((await answered.AcceptingRowsAsync(some, cancel)).Keys);
+            solved.UnionWith(some.Where(done.Contains).Concat((await answered.AcceptingRowsAsync(some, cancel)).Keys));
         return solved;
     }
 

@@ -5,7 +5,7 @@ namespace Connect.BoardWeb.Reading.Activity;
 /// <param name="Posts">The new posts, with the first ones of topics.</param>
 /// <param name="NewAuthors">The people who posted for the first time, on the board or in the chosen channel.</param>
 /// <param name="Answered">The new topics with a post by somebody other than their author.</param>
-/// <param name="Solved">The new topics with an accepted answer.</param>
+/// <param name="Solved">The new topics with an accepted answer or the status <c>done</c>.</param>
 /// <param name="FirstReplyMinutes">The median time until the answered topics got that post; null if there is none.</param>
 public record PeriodFigures(int Topics, int Posts, int NewAuthors, int Answered, int Solved, int? FirstReplyMinutes)
 {

@@ -76,7 +76,7 @@ public sealed class PostTally(Func<DateTimeOffset, int?> pointOf)
 
     /// <summary>The points from the first to the last, together.</summary>
     /// <param name="channel">Null for all.</param>
-    /// <param name="solved">The topics with an accepted answer.</param>
+    /// <param name="solved">The topics that count as solved.</param>
     public PeriodFigures Of(Guid? channel, int first, int last, IReadOnlySet<Guid> solved)
     {
         var points = (channel is { } id ? _channels.GetValueOrDefault(id) : _board)?.Between(first, last) ?? [];

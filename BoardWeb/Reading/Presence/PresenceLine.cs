@@ -33,5 +33,11 @@ public sealed class PresenceLine(TopicPresence here)
             ? this
             : _withoutNames ??= new(here with { People = [], More = here.People.Count + here.More });
 
+    /// <summary>Like <see cref="For"/>, but empty if it would tell the reader only of themselves.</summary>
+    public PresenceLine OnPageOf(ClaimsPrincipal reader) =>
+        here.Count == 1 && here.People.SingleOrDefault()?.Id == Identity.AccountOf(reader)
+            ? new(TopicPresence.Empty(here.Topic))
+            : For(reader);
+
     private sealed record Translation(string Edition, string Text);
 }

@@ -60,9 +60,9 @@ public sealed class PresenceWatch(
         return subscription;
     }
 
-    /// <summary>The readers that pages show: the last known ones, if there are several and the topic is open on this node.</summary>
+    /// <summary>The readers that a page shows: the last known ones, if the topic is open on this node.</summary>
     public TopicPresence Known(Guid topic, ClaimsPrincipal reader) =>
-        _places.GetValueOrDefault(topic)?.Line.For(reader).Here ?? TopicPresence.Empty(topic);
+        _places.GetValueOrDefault(topic)?.Line.OnPageOf(reader).Here ?? TopicPresence.Empty(topic);
 
     /// <summary>The current readers of a topic on all nodes.</summary>
     public async Task<TopicPresence> NowAsync(Guid topic, ClaimsPrincipal reader, CancellationToken cancel) =>
@@ -205,12 +205,11 @@ public sealed class PresenceWatch(
 
         public PresenceTally Own { get; } = new(topic);
 
-        /// <summary>The readers on all nodes. Empty while there is only one, who needs no line about themselves.</summary>
+        /// <summary>The readers on all nodes.</summary>
         public PresenceLine Line { get; private set; } = new(TopicPresence.Empty(topic));
 
-        public void Show(TopicPresence all)
+        public void Show(TopicPresence readers)
         {
-            var readers = all.Count > 1 ? all : TopicPresence.Empty(Topic);
             if (readers.Equals(Line.Here))
                 return;
             Line = new(readers);
@@ -244,7 +243,7 @@ public sealed class PresenceWatch(
         internal bool IsClosed { get; private set; }
 
         /// <summary>The latest list of readers; null if it has not changed since the last call.</summary>
-        public PresenceLine? Take(ClaimsPrincipal reader) => HasNews ? (_taken = _line)?.For(reader) : null;
+        public PresenceLine? Take(ClaimsPrincipal reader) => HasNews ? (_taken = _line)?.OnPageOf(reader) : null;
 
         public void Dispose()
         {
