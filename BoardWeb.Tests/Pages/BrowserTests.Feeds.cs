@@ -33,13 +33,6 @@ public sealed partial class BrowserTests
         var page = await browser.NewPageAsync();
         await page.GotoAsync(url);
         await Assertions.Expect(page.Locator($"#forum li a[href*='/t/{topic}']")).ToHaveTextAsync(Title, new() { Timeout = PageTimeout });
-        var shot = await OpenAsync(ring.A); // TEMP
-        await shot.Context.AddCookiesAsync([PhonePage.CookieOf("connect", owner.Cookie("connect")!, ring.A.Url)]); // TEMP
-        foreach (var (i, path) in new[] { "/settings/feeds", "/admin/announcements?handler=move" }.Index()) // TEMP
-        { // TEMP
-            await shot.GotoAsync(path); // TEMP
-            await shot.ScreenshotAsync(new() { Path = $"/tmp/t2/shots/outreach-{i}.png", FullPage = true }); // TEMP
-        } // TEMP
         await owner.SendAsync("#sites", ("Sites", ""));
     }
 }

@@ -139,8 +139,8 @@ public sealed class MoveAnnouncementTests : IAsyncLifetime
     [Fact, Trait("Run", "all")]
     public async Task Thousands_of_addresses_are_each_counted_once_and_a_link_overtakes_them()
     {
-        const int Addresses = 60_000;
-        await _stage.StartAsync("MariaDB");
+        const int Addresses = 2000;
+        await _stage.StartAsync("MariaDB", settings => settings.Mail.PerMinute = 300);
         foreach (var numbers in Enumerable.Range(0, Addresses + 500).Chunk(500))
             await Old.ImportAsync(
                 [
@@ -153,21 +153,15 @@ public sealed class MoveAnnouncementTests : IAsyncLifetime
             );
         await ImportAsync("Ann", "ann@old.example");
         using var owner = await OwnerAsync(A);
-        var watch = System.Diagnostics.Stopwatch.StartNew();
         await PressSendAsync(owner, await owner.GoAsync(ForumChange.AnnouncingPage));
-        File.AppendAllText("/tmp/outreach-time.txt", $"two {watch.Elapsed}\n");
         await owner.SendAsync("#confirm", ("Confirmed", "true"));
         Assert.Equal(Addresses + 1, Assert.Single(await A.Service<Announcements>().ProgressAsync(default)).Announcement.Recipients);
 
         await Wait.UntilAsync(() => Task.FromResult(Told.Any()), "the first email has arrived");
-        watch.Restart();
         using var ann = new PlainBrowser(A.Url);
         await ann.GoAsync("/reset");
         await ann.SendAsync("#ask", ("Name", "ann@old.example"));
         await Wait.UntilAsync(() => Task.FromResult(_stage.Sink.To("ann@old.example").Exists(m => m.Subject != Subject)), "the link");
-        File.AppendAllText("/tmp/outreach-time.txt", $"link {watch.Elapsed}\n");
-        await Task.Delay(5000);
-        File.AppendAllText("/tmp/outreach-time.txt", $"sent {Told.Count()} in {watch.Elapsed}\n");
         Assert.InRange(Told.Count(), 1, Addresses / 2);
     }
 
