@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
@@ -18,7 +19,7 @@ public sealed class IdeaDirectory(
     SupportRequests requests
 ) : IProjection
 {
-    private static readonly string[] OfTopics = [IdeaKinds.Status, IdeaKinds.Assignee, TopicKinds.MergedInto];
+    private static readonly string[] OfTopics = [IdeaKinds.Status, IdeaKinds.Assignee, TopicKinds.MergedInto, TopicKinds.DuplicateOf];
 
     private volatile Dictionary<Guid, string> _kinds = [];
     private volatile State _state = State.Empty;
@@ -33,9 +34,15 @@ public sealed class IdeaDirectory(
     public SupportRequest? RequestOf(Guid topic) =>
         requests.Of(topic) is { } request && IsSupport(directory.Known.ChannelOf(topic)) ? request : null;
 
-    /// <summary>That of a request can differ from the one that was set last.</summary>
-    public string StatusOf(Guid topic) =>
-        RequestOf(topic)?.Status ?? IdeaKinds.StatusIn(_state.Latest.GetValueOrDefault((topic, IdeaKinds.Status)).Value);
+    /// <summary>That of a request or a duplicate can differ from the one that was set last.</summary>
+    public string StatusOf(Guid topic)
+    {
+        var (request, latest) = (RequestOf(topic), _state.Latest);
+        var (set, mark) = (latest.GetValueOrDefault((topic, IdeaKinds.Status)), latest.GetValueOrDefault((topic, TopicKinds.DuplicateOf)));
+        return mark.Value is { Length: > 0 } && RowOrder.IsAfter(mark.Id, set.Id) && request is not { IsSolved: true }
+            ? IdeaKinds.Declined
+            : request?.Status ?? IdeaKinds.StatusIn(set.Value);
+    }
 
     public bool NeedsWork(TopicEntry? topic) => topic is not null && !Idea.IsFinished(StatusOf(topic.Id));
 
