@@ -44,6 +44,32 @@ public sealed class DuplicateTests(MariaDbStage ring)
             (await ada.Browser.GoAsync($"/c/{slug}/list")).QuerySelector($"main .topics a[href^='/t/{topic}']") is not null;
     }
 
+    [Theory, InlineData("support"), InlineData("ideas")]
+    public async Task A_duplicate_is_finished_until_it_is_unlocked_or_gets_another_status(string kind)
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        var slug = await RemovalTests.ChannelAsync(ada);
+        await ada.CallAsync($"PUT channels/{slug}/kind", new { kind });
+        var ((original, _), (topic, _)) = (await ada.TopicAsync(slug, "First"), await ada.TopicAsync(slug, "Again"));
+        await ada.CallAsync($"PATCH topics/{topic}/idea", new { status = "planned", assignee = ada.Name });
+        await ada.CallAsync($"PUT topics/{topic}/duplicate", new { original });
+        await AssertStatusAsync("Declined", isAssigned: false);
+
+        await ada.CallAsync($"PATCH topics/{topic}", new { locked = false });
+        Assert.False((bool)(await ada.CallAsync($"GET topics/{topic}/duplicate"))["isDuplicate"]!);
+        await AssertStatusAsync("Planned", isAssigned: true);
+
+        await ada.CallAsync($"PUT topics/{topic}/duplicate", new { original });
+        await ada.CallAsync($"PATCH topics/{topic}/idea", new { status = "planned" });
+        await AssertStatusAsync("Planned", isAssigned: true);
+
+        async Task AssertStatusAsync(string status, bool isAssigned)
+        {
+            Assert.Contains(status, (await ada.Browser.GoAsync($"/t/{topic}")).QuerySelector(".idea-bar")!.TextContent);
+            Assert.Equal(isAssigned, (await ada.ListAsync("assigned", "title")).Contains("Again"));
+        }
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task Nobody_learns_the_title_of_a_topic_that_has_become_private(bool isOriginal)
     {
@@ -53,6 +79,7 @@ public sealed class DuplicateTests(MariaDbStage ring)
         var word = $"secret{PageTests.Unique()}";
         var ((open, _), (secret, _)) = (await sam.TopicAsync("general", "Tea"), await mona.TopicAsync("general", word));
         var (topic, original) = isOriginal ? (open, secret) : (secret, open);
+        Assert.Null((await guest.GoAsync($"/t/{open}")).QuerySelector("#original, #duplicates"));
         await mona.CallAsync($"PUT topics/{topic}/duplicate", new { original });
         await AssertShownAsync(true, guest, sam.Browser);
         await mona.CallAsync($"PATCH topics/{secret}", new { audience = "moderators" });
@@ -100,6 +127,8 @@ public sealed class DuplicateTests(MariaDbStage ring)
         await mona.CallAsync("POST decisions/undo", new { decisions = lines.Select(line => line.GetAttribute("value")) });
         Assert.False((bool)(await mona.CallAsync($"GET {address}"))["isDuplicate"]!);
         Assert.False((bool)(await mona.CallAsync($"GET topics/{one}"))["locked"]!);
+        lines = (await mona.Browser.GoAsync("/moderation/log")).QuerySelectorAll($".log li:has(a[href='/t/{one}'])");
+        Assert.Single(lines, line => line.TextContent.Contains("no longer a duplicate", StringComparison.Ordinal));
     }
 
     private static string Text(IHtmlDocument page) => page.Body!.TextContent;

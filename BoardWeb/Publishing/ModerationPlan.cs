@@ -85,8 +85,10 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
         if (Question is not null && !allowMoreReaders)
             return Question;
         await editing.KeepReadAsync(_topics, Changes, CancellationToken.None);
+        // One change can bring another one that was selected too.
+        List<Change> changes = [.. Changes.DistinctBy(c => (c.Subject, c.Property, c.Value))];
         return await Outcome.OfAsync(allowMoreReaders, async () =>
-            await writer.DecideAsync(user, reason, Changes, next => Rows.SelectMany(rows => rows(next)))
+            await writer.DecideAsync(user, reason, changes, next => Rows.SelectMany(rows => rows(next)))
         );
     }
 }

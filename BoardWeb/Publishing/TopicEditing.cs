@@ -5,6 +5,7 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Publishing;
 
@@ -131,6 +132,12 @@ public sealed class TopicEditing(
                 wanted.Audience is { } audience ? Audiences.ValueOf(audience) : null
             ),
         ];
-        return [.. changes.Select(c => c.Property == DecisionProperty.Pinned ? c : c with { Tells = topic.AuthorId })];
+        // A topic that takes replies again is no duplicate.
+        var original = topic.State.Text(TopicKinds.DuplicateOf) ?? "";
+        return
+        [
+            .. changes.Select(c => c.Property == DecisionProperty.Pinned ? c : c with { Tells = topic.AuthorId }),
+            .. DecisionWriter.Text(topic.Id, TopicKinds.DuplicateOf, original, wanted.Locked == false ? "" : null),
+        ];
     }
 }

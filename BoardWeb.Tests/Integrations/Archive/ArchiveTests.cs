@@ -69,6 +69,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
             "reaction",
             "report",
             "revision",
+            "saved-reply",
             "topic",
         ];
         Assert.Empty(filled.Except(exported.Select(TypeOf)));
@@ -82,7 +83,6 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
                     "groupMember",
                     "idea-vote",
                     "poll",
-                    "saved-reply",
                     "topic-tag",
                     "topic-template",
                     "topic-views",
@@ -117,6 +117,11 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         using (var there = other.Node.Client())
             foreach (var address in addresses)
                 Assert.Equal(await here.GetByteArrayAsync(address), await there.GetByteArrayAsync(address));
+        using (var staff = other.Node.Client(other.Token))
+        {
+            var replies = (await staff.GetFromJsonAsync<JsonElement>("/api/v1/saved-replies")).GetProperty("items");
+            Assert.Equal("Which version?", Assert.Single(replies.EnumerateArray()).GetProperty("body").GetString());
+        }
         var before = await RowsAsync(other.Server);
         var second = await ImportAsync(other.Node, other.TokenFile, file);
         Assert.Equal((0, exported.Count, 0), ((int)second["written"]!, (int)second["known"]!, (int)second["bad"]!));
@@ -754,6 +759,11 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { pinned = true, reason = "good" })).EnsureSuccessStatusCode();
         (
             await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"{picture.Markdown} {text.Markdown}" })
+        ).EnsureSuccessStatusCode();
+        var reply = new { title = "Version", body = "Version?" };
+        var saved = await (await admin.PostAsJsonAsync("/api/v1/saved-replies", reply)).Content.ReadFromJsonAsync<JsonElement>();
+        (
+            await admin.PutAsJsonAsync($"/api/v1/saved-replies/{saved.GetProperty("id")}", reply with { body = "Which version?" })
         ).EnsureSuccessStatusCode();
         using var board = await TestDrawing.WhiteboardAsync(stage);
         var line = TestDrawing.Line();
