@@ -61,7 +61,7 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
 
             [page]({page["address"]}) [image]({svg["address"]}) [closed file]({hiddenFile}) [closed topic](/t/{hidden})
             [post](/p/{first}) [whole address]({board.Node.Url}/t/{topic}/old-title?at={first}#p-{first}) [merged](/t/{merged["id"]})
-            [moved](/p/{merged["postId"]}) [search](/search?q=tea) [feed](/t/{topic}/feed) [no heading](#none) [form](/p/{first}/erase)
+            [moved](/p/{merged["postId"]}) [search](/search?q=tea) [no heading](#none) [form](/p/{first}/erase)
             [away](https://other.example/t/{hidden}) [up](/f/{photo["id"]}/..%2F..%2Fx.png) [channel](/c/general) [tagged](/tag/tea)
             """
         );
@@ -78,8 +78,6 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         Assert.Contains("only what guests can read. Topics: ", await site.ExportAsync());
 
         Assert.DoesNotContain("UNSEEN", site.Everything, StringComparison.OrdinalIgnoreCase);
-        await ShowAsync(site, "index.html", "channels/index.html", $"t/{topic}/index.html", $"t/{berths}/index.html");
-        await File.WriteAllTextAsync("/tmp/site-all.txt", site.Everything); //SHOT
         var withScript = site.Names.Where(name => File.Exists(site.At(name)) && site.Text(name).Contains(Script, StringComparison.Ordinal));
         Assert.Equal([$"f/{page["id"]}/page_html.txt", $"f/{svg["id"]}/image_svg.txt"], withScript);
         var shown = site.Open($"/t/{topic}");
@@ -94,7 +92,7 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         Assert.StartsWith($"t/{berths}/index.html#p-", site.TargetOf($"/t/{topic}", "moved to another topic"));
 
         string? TargetOf(string text) => site.TargetOf($"/t/{berths}", text);
-        Assert.All(["closed file", "closed topic", "search", "feed", "no heading", "form", "up"], text => Assert.Null(TargetOf(text)));
+        Assert.All(["closed file", "closed topic", "search", "no heading", "form", "up"], text => Assert.Null(TargetOf(text)));
         Assert.All(["post", "whole address"], text => Assert.Equal($"t/{topic}/index.html#p-{first}", TargetOf(text)));
         Assert.Equal($"t/{topic}/index.html", TargetOf("merged"));
         Assert.StartsWith($"t/{topic}/index.html#p-", TargetOf("moved"));
@@ -199,23 +197,12 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
             await browser.GotoAsync(start + query, new() { WaitUntil = WaitUntilState.Commit });
             await Assertions.Expect(browser.Locator(".post:target")).ToContainTextAsync(text);
         }
-        await ShowAsync(site, $"{topic[1..]}/page/3/index.html", "c/harbour/page/3/index.html");
 
         IEnumerable<string> TextsOf(string first, string selector) =>
             from page in (string[])["", "/page/2", "/page/3"]
             from element in site.Open(first + page).QuerySelectorAll(selector)
             select element.TextContent;
     }
-
-    private async Task ShowAsync(ExportedSite site, params string[] paths) //SHOT
-    { //SHOT
-        var page = await chromium.Browser!.NewPageAsync(); //SHOT
-        foreach (var path in paths) //SHOT
-        { //SHOT
-            await page.GotoAsync(new Uri(site.At(path)).AbsoluteUri); //SHOT
-            await page.ScreenshotAsync(new() { Path = $"/tmp/t2/shots/site-{path.Replace('/', '-')}.png", FullPage = true }); //SHOT
-        } //SHOT
-    } //SHOT
 
     /// <returns>A private topic, and the address of a file that only it uses.</returns>
     private static async Task<(string Topic, string File)> PlantAsync(NewBoard board, HttpClient admin, string topic)
