@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Ideas;
 
