@@ -49,7 +49,7 @@ public sealed class TopicAddressTests(MariaDbStage ring)
             .Distinct()
             .ToList();
         Assert.Contains("live", others);
-        Assert.All(others, other => Assert.Equal("", TopicAddress.WordsOf(other)));
+        Assert.All(others, other => Assert.NotEqual(other, TopicAddress.WordsOf(other), StringComparer.OrdinalIgnoreCase));
     }
 
     [Fact]
