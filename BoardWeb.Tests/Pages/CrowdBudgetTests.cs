@@ -321,15 +321,10 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
     {
         var (attached, topic) = (crowd.Node.Service<PostsWithParts>(), await crowd.TopicAsync(crowd.General));
         await crowd.WriteAsync(next => Enumerable.Range(0, People).Select(_ => crowd.Post(next(), topic)));
-        await CompleteAsync();
         var note = new RowChange(CoreTables.ImportNote, 1, Guid.CreateVersion7(), [Ids.Bytes(topic)]);
 
         Assert.InRange(await crowd.RowsAsync(() => attached.ApplyAsync([note], default)), 1, People);
-
-        // The reading in the background must not count in another test.
-        await CompleteAsync();
-
-        Task CompleteAsync() => Wait.UntilAsync(() => Task.FromResult(attached.IsComplete), "the parts of all posts are known");
+        Assert.False(attached.IsComplete);
     }
 
     [Fact]
