@@ -67,7 +67,7 @@ public sealed class SupportQueueTests(MariaDbStage mariaDb, MySqlStage mysql) : 
         await _sam.ReplyAsync(topic, "Thank you");
         await ExpectAsync(topic, "done", isQueued: false);
         Assert.Equal(["Leak"], await TitlesAsync(_sam.Browser, $"/c/{_slug}/list?view=done"));
-        Assert.DoesNotContain("Open", (await _sam.Browser.GoAsync($"/t/{topic}")).QuerySelector(".idea-bar")?.TextContent ?? "");
+        Assert.Equal("Done", (await _ada.Browser.GoAsync($"/t/{topic}")).QuerySelector(".idea-bar .chip bdi")!.TextContent);
 
         await _ada.CallAsync($"DELETE posts/{post}");
         await ExpectAsync(topic, "open", isQueued: true);
@@ -102,6 +102,34 @@ public sealed class SupportQueueTests(MariaDbStage mariaDb, MySqlStage mysql) : 
         await ExpectAsync(topic, "waiting", isQueued: false);
         await SetAsync(topic, "declined");
         await _sam.ReplyAsync(topic, "Port");
+        await ExpectAsync(topic, "open", isQueued: true);
+    }
+
+    [Fact]
+    public async Task The_author_is_told_of_a_status_that_is_set_again_after_their_reply_but_not_of_a_repeated_call()
+    {
+        await BeginAsync();
+        var topic = await AskAsync("Leak");
+        await SetAsync(topic, "declined");
+        await _sam.ReplyAsync(topic, "It still leaks");
+        await SetAsync(topic, "declined");
+        await SetAsync(topic, "declined");
+
+        await ExpectAsync(topic, "declined", isQueued: false);
+        Assert.Equal(["decision", "decision"], await _sam.ListAsync("notifications", "kind"));
+    }
+
+    [Fact]
+    public async Task A_held_question_waits_for_a_reply_once_it_is_approved()
+    {
+        await BeginAsync();
+        await _ada.CallAsync("PUT words", new { word = _slug, effect = "wait" });
+        var (topic, post) = await _sam.TopicAsync(_slug, _slug);
+        await _ada.CallAsync($"DELETE words?word={_slug}");
+        Assert.Empty(await _ada.ListAsync(Queue, "id"));
+        Assert.Empty(await _sam.ListAsync(Queue, "id"));
+
+        await _ada.CallAsync($"POST waiting/{post}/approve", new { });
         await ExpectAsync(topic, "open", isQueued: true);
     }
 

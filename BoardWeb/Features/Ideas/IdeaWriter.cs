@@ -95,26 +95,17 @@ public sealed class IdeaWriter(
         var isShown = !(topic.IsHidden || topic.IsHeld || topic.IsEmpty);
         var tellsVoters = isShown && status is not null;
         var followers = tellsVoters ? await commitments.FollowersAsync(topic.Id, cancel) : [];
-        // A later post or an accepted answer can have replaced the stored status. Setting it again must count.
-        var stored = topic.State.Text(IdeaKinds.Status) ?? "";
-        Change[] again =
-            status == IdeaKinds.StatusIn(stored) && status != ideas.StatusOf(topic.Id)
-                ? [new(topic.Id, IdeaKinds.Status, stored) { After = topic.LastPost }]
-                : [];
-        return await decisions.SaveAsync(
-            user,
-            null,
-            [
-                .. again,
-                .. Changed(IdeaKinds.Status, status == IdeaKinds.Open ? "" : status, topic.AuthorId, followers),
-                .. Changed(IdeaKinds.Assignee, person is { } chosen ? DecisionProperty.IdText(chosen) : name, person, []),
-            ]
-        );
-
-        IEnumerable<Change> Changed(string property, string? value, Guid? told, List<Guid> others) =>
-            DecisionWriter
-                .Text(topic.Id, property, topic.State.Text(property) ?? "", value)
-                .Select(change => change with { Tells = isShown ? told : null, AlsoTells = others });
+        List<Change> changes = [];
+        // A post or an accepted answer can have replaced the stored status. Setting it again is a change like any other.
+        if (status is not null && (status != ideas.StatusOf(topic.Id) || status != IdeaKinds.StatusIn(topic.State.Text(IdeaKinds.Status))))
+        {
+            var change = new Change(topic.Id, IdeaKinds.Status, status == IdeaKinds.Open ? "" : status, isShown ? topic.AuthorId : null);
+            changes.Add(change with { AlsoTells = followers, After = topic.LastPost });
+        }
+        var wanted = person is { } chosen ? DecisionProperty.IdText(chosen) : name;
+        foreach (var change in DecisionWriter.Text(topic.Id, IdeaKinds.Assignee, topic.State.Text(IdeaKinds.Assignee) ?? "", wanted))
+            changes.Add(change with { Tells = isShown ? person : null });
+        return await decisions.SaveAsync(user, null, changes);
     }
 
     private static string? WhyNoVotes(TopicView topic, ChannelView? channel) =>
