@@ -11,6 +11,13 @@ using Microsoft.AspNetCore.Authentication.Cookies;
 
 namespace Connect.BoardWeb.Accounts;
 
+/// <summary>Does what has waited until a person signs in.</summary>
+public interface ISignInListener
+{
+    /// <summary>The new session is saved.</summary>
+    Task SignedInAsync(Guid account, CancellationToken cancel);
+}
+
 /// <summary>
 /// Begins and ends sessions, and keeps them up to date. A session cookie contains the account as it was at sign-in. Later changes (role,
 /// ban, signing out) come from <see cref="AccountCache"/>.
@@ -173,6 +180,8 @@ public sealed class Sessions(
             await writes.WriteAsync(new(next => [.. Rows(next)]) { After = began > time.GetUtcNow() ? Uuid7.LowestAt(began) : Guid.Empty });
             if (context.Request.Cookies[LanguageChoice.Cookie] is { } language)
                 await context.RequestServices.GetRequiredService<AccountLanguages>().AdoptAsync(account.Id, language);
+            foreach (var listener in context.RequestServices.GetServices<ISignInListener>())
+                await listener.SignedInAsync(account.Id, CancellationToken.None);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {

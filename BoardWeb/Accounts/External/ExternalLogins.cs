@@ -11,8 +11,8 @@ namespace Connect.BoardWeb.Accounts.External;
 
 /// <summary>A login at another site that is linked to an account.</summary>
 /// <param name="Provider">The name of the site in the settings when it was linked.</param>
-/// <param name="Sharing">Other accounts that are linked to the same login. This can only happen during a partition.</param>
-/// <param name="IsActive">True if this login signs in to this account; false if another account was linked earlier.</param>
+/// <param name="Sharing">Other accounts that are linked to the same login. A partition or an import can cause this.</param>
+/// <param name="IsActive">True if this login signs in to this account; false if the link of another account wins.</param>
 public sealed record ExternalLogin(Guid Id, Guid Account, string Provider, byte[] SubjectHash, IReadOnlyList<string> Sharing, bool IsActive)
 {
     public DateTimeOffset LinkedAt => Uuid7.TimeOf(Id);

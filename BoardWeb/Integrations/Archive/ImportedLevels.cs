@@ -17,7 +17,7 @@ public interface ITagIds
 }
 
 /// <summary>An import can say what the accounts that it brings follow and mute. A level gives no access. It causes no email or push
-/// before its person has signed in and turned those on.</summary>
+/// before its person has signed in.</summary>
 public sealed class ImportedLevels(IEnumerable<ITagIds> tags) : IImportRule
 {
     public string Type => "attention";

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
@@ -14,7 +15,7 @@ public sealed record MailChoice(Guid Id, bool Enabled, string Language);
 
 /// <summary>Reads and saves <see cref="MailChoice"/>. The latest row counts. Without one no email is sent, so an upgrade surprises
 /// nobody.</summary>
-public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBatcher writes)
+public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBatcher writes) : ISignInListener
 {
     private static readonly RowOrder Order = new(CoreTables.MailChoice);
 
@@ -42,6 +43,19 @@ public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBa
             (await OfAsync(account, cancel)).Id == Guid.Empty
             && !await database.ReadAsync(c => c.ExecuteScalar<bool>(HadAddress, new { id = Ids.Bytes(account) }), cancel)
         )
+            await ChooseAsync(account, true, cancel);
+    }
+
+    /// <summary>For an imported address that the old forum still mailed, the first sign-in counts as its confirmation.</summary>
+    public async Task SignedInAsync(Guid account, CancellationToken cancel)
+    {
+        var sql = $"""
+            SELECT EXISTS (SELECT 1 FROM mail_address m WHERE m.account_id = @id AND m.node = {ImportedRow.Origin} AND m.confirmed
+              AND {MailSubscriptions.IsOn("@id", Subscription.Announcements)}
+              AND NOT EXISTS (SELECT 1 FROM mail_choice c WHERE c.account_id = @id)
+              AND (SELECT COUNT(*) FROM begun_session b WHERE b.account_id = @id) = 1)
+            """;
+        if (await database.ReadAsync(c => c.ExecuteScalar<bool>(sql, new { id = Ids.Bytes(account) }), cancel))
             await ChooseAsync(account, true, cancel);
     }
 

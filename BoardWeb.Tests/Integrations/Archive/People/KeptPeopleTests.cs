@@ -9,7 +9,10 @@ using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Dapper;
+using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.IdentityModel.Protocols;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Xunit;
 using static Connect.BoardWeb.Tests.Integrations.Archive.PostgresForums.DiscourseTables;
 
@@ -55,6 +58,8 @@ public sealed class KeptPeopleTests : IAsyncLifetime
         Assert.Null(await NameAsync("hub", 999, "ben"));
         Assert.Null(await NameAsync("github", 101, "ben"));
         _impostor.Person = ("7001", "ben");
+        Assert.Null(await NameAsync("google", 0, ""));
+        Assert.Equal("ben", await NameAsync("gmail", 0, ""));
         Assert.Null(await NameAsync("google", 0, ""));
 
         using var ben = Browser();
@@ -162,26 +167,42 @@ public sealed class KeptPeopleTests : IAsyncLifetime
     private static async Task<string> NotificationsAsync(PlainBrowser browser) =>
         (await browser.GoAsync("/notifications")).QuerySelector("main")!.TextContent;
 
-    /// <summary>"hub" is GitHub itself, whose endpoints lead to the fake. The two others only have the names of the old providers.
-    /// </summary>
+    /// <summary>"hub" is GitHub itself and "gmail" is Google, with endpoints that lead to the fakes. The two others only have the names
+    /// of the old providers.</summary>
     private async Task SetUpProvidersAsync()
     {
         _impostor.Announced = "https://accounts.google.com";
         _impostor.ChangeClaims = claims => claims["iss"] = "https://accounts.google.com";
-        var impostor = new SignInSettings { Name = "google", Authority = _impostor.Url };
-        (impostor.ClientId, impostor.ClientSecret) = (FakeIssuer.Client, FakeIssuer.Secret);
+        SignInSettings[] issuers = [Oidc("google", _impostor.Url), Oidc("gmail", "https://accounts.google.com")];
         _node = await BoardNode.StartAsync(
             _board.Server,
             "n3",
-            settings => settings.Web.SignIn = [GitHub("hub", ""), GitHub("github", _github.Url), impostor],
+            settings => settings.Web.SignIn = [GitHub("hub", ""), GitHub("github", _github.Url), .. issuers],
             services: services =>
-                services.PostConfigure<GitHubAuthenticationOptions>("signin-hub", options =>
-                {
-                    var fake = OAuthEndpoints.Of(GitHub("hub", _github.Url));
-                    (options.AuthorizationEndpoint, options.TokenEndpoint, options.UserInformationEndpoint) = fake;
-                })
+                services
+                    .PostConfigure<GitHubAuthenticationOptions>("signin-hub", options =>
+                    {
+                        var fake = OAuthEndpoints.Of(GitHub("hub", _github.Url));
+                        (options.AuthorizationEndpoint, options.TokenEndpoint, options.UserInformationEndpoint) = fake;
+                    })
+                    .PostConfigure<OpenIdConnectOptions>("signin-gmail", options =>
+                        options.ConfigurationManager = new ConfigurationManager<OpenIdConnectConfiguration>(
+                            $"{_impostor.Url}/.well-known/openid-configuration",
+                            new OpenIdConnectConfigurationRetriever(),
+                            new HttpDocumentRetriever { RequireHttps = false }
+                        )
+                    )
         );
         await _node.ReadyAsync();
+
+        static SignInSettings Oidc(string name, string authority) =>
+            new()
+            {
+                Name = name,
+                Authority = authority,
+                ClientId = FakeIssuer.Client,
+                ClientSecret = FakeIssuer.Secret,
+            };
 
         static SignInSettings GitHub(string name, string authority) =>
             new()
