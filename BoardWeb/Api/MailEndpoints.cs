@@ -78,6 +78,7 @@ internal static class MailEndpoints
         services.AddSingleton<Outbox>().AddHostedService(p => p.GetRequiredService<Outbox>());
         services.AddSingleton<DigestSender>().AddProjection<OpenDigests>().AddJobs<DigestScheduler>();
         services.AddSingleton<MailChoices>().AddSingleton<ICallbackRoute, NotificationMails>();
+        services.AddSingleton<ISignInListener>(p => p.GetRequiredService<MailChoices>());
         services.AddSingleton<MailSubscriptions>().AddSingleton<MailPace>().AddSingleton<PostMailer>().AddSingleton<FollowedPosts>();
         services.AddSingleton<Announcements>().AddSingleton<AnnouncementFiles>().AddSingleton<MoveRecipients>().AddSingleton<MoveText>();
         services.AddSingleton<WeeklySummary>().AddSingleton<BestTopics>().AddSingleton<MailingRecipients>();
