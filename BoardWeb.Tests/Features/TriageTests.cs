@@ -15,7 +15,7 @@ public sealed class TriageTests(MariaDbStage ring)
     private readonly string _x = PageTests.Unique().ToLowerInvariant();
 
     [Fact]
-    public async Task The_menus_of_a_topic_are_forms_whosefirst_choice_fits_the_typed_text()
+    public async Task The_menus_of_a_topic_are_forms_whose_first_choice_fits_the_typed_text()
     {
         using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
         using var sam = await TestAccount.NewAsync(ring, ring.A);

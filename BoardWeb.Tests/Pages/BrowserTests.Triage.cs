@@ -24,6 +24,13 @@ public sealed partial class BrowserTests
         await OpenWithMenusAsync($"/c/{slug}");
         await page.EvaluateAsync("self.keys = 0; onkeydown = e => { keys += e.key.length > 1 || e.target.role !== 'combobox'; }; 0");
 
+        // The first change meets a failing node, while further ones wait in the page.
+        await page.RouteAsync(
+            address => address.Contains("/triage?", StringComparison.Ordinal) && !address.Contains("&q=", StringComparison.Ordinal),
+            route => route.FulfillAsync(new() { Status = 502 }),
+            new() { Times = 1 }
+        );
+
         // "Done" takes a request off this list.
         string[] statuses = ["planned", "done", "declined"];
         foreach (var status in statuses)
@@ -38,7 +45,20 @@ public sealed partial class BrowserTests
         }
         await Assertions.Expect(page.Locator(".finished .title")).ToBeFocusedAsync();
 
-        await KeysAsync(page, "jxjxsnever{Enter}");
+        await page.SetViewportSizeAsync(1000, 420);
+        await KeysAsync(page, "jjj");
+        await Assertions.Expect(page.Locator(".finished")).ToHaveCountAsync(0);
+        var scrolled = await page.EvaluateAsync<double>("scrollY");
+        Assert.True(scrolled > 0);
+        await KeysAsync(page, "spla");
+        await Assertions.Expect(page.GetByRole(AriaRole.Option, new() { Selected = true })).ToHaveTextAsync("Planned");
+        await KeysAsync(page, "{Enter}");
+        await Assertions.Expect(page.Locator("#triage [role=status]")).ToHaveTextAsync("Saved: Planned");
+        await Assertions.Expect(page.Locator($"#t-{topics[5]} .title")).ToBeFocusedAsync();
+        Assert.Equal(scrolled, await page.EvaluateAsync<double>("scrollY"));
+        await page.SetViewportSizeAsync(1200, 720);
+
+        await KeysAsync(page, "kkxjxsnever{Enter}");
         await Assertions.Expect(page.Locator("#triage [role=alert]")).ToContainTextAsync("“Question 3”, “Question 4”: Choose one of");
         await KeysAsync(page, "sdon{Enter}");
         await Assertions.Expect(page.Locator(".finished .select-row:checked")).ToHaveCountAsync(2);
@@ -59,6 +79,9 @@ public sealed partial class BrowserTests
         await CheckMenuAsync("topic-phone");
         await page.GetByRole(AriaRole.Option, new() { Name = "Assign to me" }).ClickAsync();
         await Assertions.Expect(page.Locator("[data-menu=assignee]:focus")).ToContainTextAsync(mona.Name);
+        await page.Context.ClearCookiesAsync();
+        await KeysAsync(page, "sdone{Enter}");
+        await Assertions.Expect(page.Locator("#triage [role=alert]")).ToContainTextAsync("Sign in");
 
         async Task OpenWithMenusAsync(string address)
         {

@@ -39,7 +39,7 @@ public interface ITopicMenu
     /// <param name="typed">Trimmed; empty for the usual choices.</param>
     Task<List<MenuChoice>> ChoicesAsync(IReadOnlyList<TopicView> topics, string typed, ClaimsPrincipal user, CancellationToken cancel);
 
-    /// <summary>Checks the rights itself. Repeating a call changes nothing.</summary>
+    /// <summary>Checks the rights itself. Repeating a call changes nothing. Menus ask no question, so it cannot add readers.</summary>
     /// <param name="value">That of a choice, or any typed text.</param>
     Task<Outcome> ChooseAsync(TopicView topic, string value, bool takes, ClaimsPrincipal user, CancellationToken cancel);
 }

@@ -60,7 +60,7 @@ public sealed class TriageModel(IEnumerable<ITopicMenu> menus, TopicReader reade
     {
         if ((give ?? take) is not { } value || WhyNotSelection() is not null)
             return await OnGetAsync(cancel);
-        var (user, allows, done) = (User, AllowMoreReaders, WriteProgress.Count(Topics.Count));
+        var (user, done) = (User, WriteProgress.Count(Topics.Count));
         var outcomes = await Task.WhenAll(Topics.Select(ChooseAsync));
         var refused = Topics.Zip(outcomes).Where(each => each.Second.Refusal is not null).ToList();
         if (done.Done > 0)
@@ -76,7 +76,7 @@ public sealed class TriageModel(IEnumerable<ITopicMenu> menus, TopicReader reade
 
         async Task<Outcome> ChooseAsync(TopicView topic)
         {
-            var outcome = await Outcome.OfAsync(allows, () => Opened.ChooseAsync(topic, value, give is null, user, cancel));
+            var outcome = await Outcome.OfAsync(false, () => Opened.ChooseAsync(topic, value, give is null, user, cancel));
             if (outcome.Refusal is null)
                 done.Add();
             return outcome;
@@ -107,11 +107,10 @@ public sealed class TriageModel(IEnumerable<ITopicMenu> menus, TopicReader reade
         return null;
     }
 
-    /// <summary>A question comes first, because its answer sends the same form again.</summary>
     private Refusal RefusalOf(List<(string Title, Refusal Why)> refused, int changed)
     {
-        if (refused.Select(each => each.Why).FirstOrDefault(why => why.IsQuestion || Selected.Count == 1) is { } only)
-            return only;
+        if (Selected.Count == 1)
+            return refused[0].Why;
         List<string> lines = [T["Triage.NotAll", Selected.Count - changed, Selected.Count]];
         foreach (var same in refused.GroupBy(each => each.Why.Reason, each => each.Title))
         {

@@ -19,7 +19,7 @@ const shownFor = 4000;
 const deadline = 30000;
 
 /** @typedef {{ name: string, value: string, text: string }} Choice */
-/** @typedef {{ buttons: HTMLButtonElement[], reason?: string }} Choices The reason says why there are none. */
+/** @typedef {{ buttons: HTMLButtonElement[], reason: string }} Choices The reason says why there are none. */
 
 /**
  * @template {keyof HTMLElementTagNameMap} Name
@@ -32,13 +32,19 @@ const make = (name, properties) => Object.assign(document.createElement(name), p
 /** @param {Response} answer */
 const pageOf = async answer => new DOMParser().parseFromString(await answer.text(), 'text/html');
 
+/** @param {Document} page An error page, or that for signing in. */
+const reasonIn = page => (page.querySelector('main .reason') ?? page.querySelector('h1'))?.textContent ?? texts.failed;
+
 const menuButtons = () => /** @type {HTMLElement[]} */ ([...document.querySelectorAll('[data-menu]')]);
 
 // --- Saving --------------------------------------------------------------------------------------------------------------
 
 // People type faster than the board answers, so changes wait for each other, and the keys wait for nothing.
 let saving = Promise.resolve();
+let unsaved = 0;
 let statusTimer = 0;
+
+addEventListener('beforeunload', event => { if (unsaved > 0) event.preventDefault(); });
 
 /**
  * A reason stays until it is closed, or until the same change succeeds. Its reader may be several rows further.
@@ -81,27 +87,25 @@ function updateTopic(page) {
 async function save(address, topics, subject, { name, value, text }) {
   const token = document.querySelector('[name=__RequestVerificationToken]')?.getAttribute('value') ?? '';
   const body = new URLSearchParams({ [name]: value, __RequestVerificationToken: token });
-  // The form names the state that it wants, so it can be sent again.
-  const answer = await request(address, { method: 'POST', body, attempts: 3, deadline });
+  // The form names the state that it wants, so it can be sent again. The load balancer does not do that when a node fails.
+  const send = () => request(address, { method: 'POST', body, attempts: 3, deadline });
+  let answer = await send();
+  if (answer.status === 502 || answer.status === 504) answer = await send();
   let page = await pageOf(answer);
-  const reason = refusalIn(page);
-  if (!reason && !(answer.ok && answer.redirected && page.querySelector('.me'))) {
-    // The board asks a question, or for a sign-in.
-    const form = Object.assign(document.createElement('form'), { method: 'post', action: address, hidden: true });
-    for (const [name, value] of body) form.append(make('input', { name, value }));
-    return document.body.appendChild(form).submit();
+  const { pathname, searchParams } = new URL(answer.url);
+  if (answer.redirected && pathname !== '/signin') {
+    showReason(address, null);
+    showStatus(searchParams.has('pending') ? texts.pending : texts.saved.replace('{0}', () => text));
+  } else {
+    showReason(address, subject + (refusalIn(page) ?? reasonIn(page)));
+    if (topics.length === 1 || answer.redirected) return;
+    // Some of the topics can have changed.
+    answer = await request(location.href);
+    page = await pageOf(answer);
   }
-  showReason(address, reason && subject + reason);
-  if (!reason) showStatus(new URL(answer.url).searchParams.has('pending') ? texts.pending : texts.saved.replace('{0}', () => text));
-  else if (topics.length === 1) return;
-  else {
-    // The other topics were changed.
-    const again = await request(location.href);
-    if (!again.ok) return;
-    page = await pageOf(again);
-  }
-  if (list) list.update(page, topics);
-  else updateTopic(page);
+  // The list of a tag ends with its last topic.
+  if (list && (answer.ok || answer.status === 404)) list.update(page, topics);
+  else if (answer.ok) updateTopic(page);
 }
 
 // --- The menu ------------------------------------------------------------------------------------------------------------
@@ -112,9 +116,11 @@ async function save(address, topics, subject, { name, value, text }) {
  */
 async function load(address) {
   const answer = await request(address);
+  // Without the choices, the beginning of a name would be saved as a whole one.
+  if (answer.status >= 429) throw new Error(`The choices were answered with status ${answer.status}.`);
   const page = await pageOf(answer);
   const buttons = /** @type {HTMLButtonElement[]} */ ([...page.querySelectorAll('#choices button')]);
-  return { buttons, reason: answer.ok ? texts.none : (page.querySelector('main .reason') ?? page.querySelector('h1'))?.textContent };
+  return { buttons, reason: page.getElementById('choices') ? texts.none : reasonIn(page) };
 }
 
 /** @param {HTMLButtonElement} button */
@@ -148,9 +154,11 @@ function open(button, topics, origin) {
   function mark(place) {
     marked = shown[place] ? place : -1;
     for (const [i, option] of [...options.children].entries()) option.ariaSelected = `${i === marked}`;
-    options.children[marked]?.scrollIntoView({ block: 'nearest' });
-    if (marked >= 0) field.setAttribute('aria-activedescendant', options.children[marked].id);
-    else field.removeAttribute('aria-activedescendant');
+    const entry = options.children[marked];
+    if (!(entry instanceof HTMLElement)) return field.removeAttribute('aria-activedescendant');
+    field.setAttribute('aria-activedescendant', entry.id);
+    // Near an edge of the window, scrollIntoView would move the page too.
+    options.scrollTop = entry.offsetTop - options.offsetTop - (options.clientHeight - entry.offsetHeight) / 2;
   }
 
   async function suggest() {
@@ -168,7 +176,7 @@ function open(button, topics, origin) {
       });
       return option;
     }));
-    empty.textContent = buttons.length ? '' : `${reason}`;
+    empty.textContent = buttons.length ? '' : reason;
     mark(text ? 0 : -1);
   }
 
@@ -179,12 +187,14 @@ function open(button, topics, origin) {
    */
   function choose(entry, text) {
     if (!entry && !text) return;
+    unsaved++;
     saving = saving
       .then(async () => {
         const best = entry ?? (await choicesFor(text)).buttons[0];
         await save(address, topics, subject, best ? choiceOf(best) : { name: 'give', value: text, text });
       })
-      .catch(() => showReason(address, subject + texts.failed));
+      .catch(() => showReason(address, subject + texts.failed))
+      .finally(() => unsaved--);
   }
 
   function close() {
