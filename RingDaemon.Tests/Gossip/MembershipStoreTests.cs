@@ -48,12 +48,12 @@ public sealed class MembershipStoreTests : IDisposable
     }
 
     [Fact]
-    public void A_donor_is_added_to_the_saved_members_and_replaces_nothing_that_gossip_has_said()
+    public void A_donor_is_saved_beside_the_other_members_also_if_a_node_of_its_name_had_left()
     {
         MemberReport known = new(SimulatedNode.FactsOf("n1"), 5, 7, Liveness.Unreachable, true);
         var donor = SimulatedNode.FactsOf("n2") with { SchemaStep = 31, IsForeground = true };
         var store = new MembershipStore(_folder);
-        store.Save(MemberReport.Add(MemberReport.Add([known], donor), known.Facts));
+        store.Save(MemberReport.Add([known, new(donor, 9, 9, Liveness.Left, false)], donor));
         Assert.Equal([known, new(donor, 1, 1, Liveness.Alive, false)], store.Load(out _));
     }
 

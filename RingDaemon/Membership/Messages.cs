@@ -51,7 +51,7 @@ public sealed record MemberReport(MemberFacts Facts, ulong FactsIncarnation, ulo
 {
     public string Name => Facts.Name;
 
-    /// <summary>Adds a member that is known only from a message outside gossip. Every claim of gossip about it is newer.</summary>
+    /// <summary>Adds or replaces a member that was heard outside gossip. Every claim of gossip about it counts as newer.</summary>
     public static ImmutableArray<MemberReport> Add(ImmutableArray<MemberReport> known, MemberFacts member) =>
-        known.Any(report => report.Name == member.Name) ? known : [.. known, new(member, 1, 1, Liveness.Alive, Hard: false)];
+        [.. known.Where(report => report.Name != member.Name), new(member, 1, 1, Liveness.Alive, Hard: false)];
 }

@@ -24,7 +24,7 @@ internal sealed class DeletedRowsStayAway(SimulatedRing ring, Story story) : Che
             return;
         if (transaction.ServerId != server.Identity.ServerId)
             _replicated.Add(transaction);
-        else if (ring[server.Name] is not { Power: Power.On, Report.Phase: Phase.Serving })
+        else if (ring[server.Name] is not { Power: Power.On or Power.Paused, Report.Phase: Phase.Serving })
             _outOfService.Add(transaction);
     }
 
