@@ -76,7 +76,7 @@ public static class SettingKinds
             {
                 Log = d => d.IsEmpty ? Line.Of("FeedSites.LogNone") : Line.Of("FeedSites.Log", d.Value),
                 Undo = Undo.Plain,
-                Step = 31,
+                Step = 32,
             },
             FileLimit(FileSize, Line.Word("Space.Largest"), " MB"),
             FileLimit(FilesPerDay, Line.Word("Space.PerDay"), " MB"),

@@ -48,7 +48,7 @@ internal sealed partial class VisibleRows
         ("mail_pause address_request", Private),
         ("mail_log sent_alert", (v, row) => If(v._sight.Administers, row)),
         ("mail_subscription mailing_sent", Private),
-        ("announcement announcement_file", (v, row) => If(v._sight.Administers, row)),
+        ("announcement announcement_file move_announcement", (v, row) => If(v._sight.Administers, row)),
         ("push_device", (v, row) => Private(v, row) ?? If(v._known.Contains(row["device_id"]), Anonymous(row, "account_id"))),
         ("api_token", (v, row) => If(v.KnowsToken(row["id"]), row)),
         ("api_token_grant", (v, row) => If(v.KnowsToken(row["token_id"]), row)),

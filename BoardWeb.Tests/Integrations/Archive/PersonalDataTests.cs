@@ -68,7 +68,7 @@ public sealed class PersonalDataTests(MariaDbStage stage)
     public void Only_known_tables_that_name_a_person_are_missing_in_own_exports() =>
         Assert.Equal(
             (
-                "act announcement blocked_identity callback callback_post hook invitation mail_log "
+                "act announcement blocked_identity callback callback_post hook invitation mail_log move_announcement "
                 + "person_note secret_vote sign_up upload"
             ).Split(' '),
             stage

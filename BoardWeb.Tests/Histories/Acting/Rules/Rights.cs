@@ -63,7 +63,7 @@ internal sealed partial class Rights(Step step)
             ),
             "person_note" => Me.IsStaff && row["account_id"] != Me.Account,
             "invitation" => Me.IsStaff && (row["group_id"] == "" || Me.AddsToGroup(row["group_id"])),
-            "invitation_mail" or "invitation_text" or "announcement_file" => Me.Administers,
+            "invitation_mail" or "invitation_text" or "announcement_file" or "move_announcement" => Me.Administers,
             "group_member" => ChangesMembership(row),
             "channel" => Me.IsStaff || (Me.Writes && State.Has(BoardState.Board, "board-channels")),
             "topic" when row["channel_id"] == Sight.Conversations => Me.Writes && Me.HasConversations,
