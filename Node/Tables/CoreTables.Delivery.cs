@@ -60,6 +60,29 @@ public static partial class CoreTables
         Grants = Table.Never,
     };
 
+    /// <summary>Begins the announcement of a move. It ends as others do, with a row of <see cref="Announcement"/>.</summary>
+    public static readonly Table MoveAnnouncement = new()
+    {
+        Name = "move_announcement",
+        Step = 32,
+        Columns =
+        [
+            Id("announcement_id"),
+            Id("author_id"),
+            Text("subject", 400).Setting(),
+            Text("body", MaxBody).Setting(),
+            Number("recipients", int.MaxValue),
+        ],
+        Owner = null,
+        Needs = (Right.Announce, null),
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = [],
+        Grants = Table.Never,
+    };
+
     public static readonly Table AnnouncementFile = new()
     {
         Name = "announcement_file",

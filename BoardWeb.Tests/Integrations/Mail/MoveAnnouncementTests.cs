@@ -2,12 +2,15 @@ using System.Net;
 using System.Text.RegularExpressions;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Mailings;
 using Connect.BoardWeb.Tests.Integrations.Archive.People;
 using Connect.BoardWeb.Tests.Integrations.Callbacks;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Moving;
+using Connect.Node.Tables;
+using SmtpServer.Protocol;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Integrations.Mail;
@@ -61,7 +64,7 @@ public sealed class MoveAnnouncementTests : IAsyncLifetime
             }
         );
         await Old.ImportAsync(OldPeople.Password(await ImportAsync("Early", "early@old.example"), "old secret"));
-        Assert.Equal("Early", await Old.SignInAsync("Early", "old secret"));
+        Assert.Equal("Early", await Old.SignInAsync("early@old.example", "old secret"));
         await ImportAsync("Ben", "ben@old.example");
 
         await owner.GoAsync("/admin");
@@ -110,6 +113,42 @@ public sealed class MoveAnnouncementTests : IAsyncLifetime
         await Wait.UntilAsync(() => Task.FromResult(_stage.Sink.To("cleo@old.example").Count == 2), "the link has arrived");
         await Old.RedeemAsync(Regex.Match(_stage.Sink.To("cleo@old.example")[1].TextBody!, @"/reset\?code=(\S+)").Groups[1].Value);
         Assert.Equal("Cleo", await Old.SignInAsync("cleo@old.example", PlainBrowser.Password));
+    }
+
+    [Fact]
+    public async Task It_waits_for_the_end_of_an_upgrade_and_a_refused_email_can_be_sent_again()
+    {
+        await _stage.StartAsync("MariaDB");
+        await ImportAsync("Ann", "ann@old.example");
+        await ImportAsync("Twin", "Ann@old.example");
+        using var owner = await OwnerAsync(A);
+        var step = CoreTables.MoveAnnouncement.Step;
+        await ReachAsync(step - 1);
+        await SendAsync();
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, owner.Status);
+        Assert.Empty(await A.Service<Announcements>().ProgressAsync(default));
+
+        await ReachAsync(step);
+        _stage.Sink.Refuses = new(SmtpReplyCode.TransactionFailed, "5.6.0 no");
+        await SendAsync();
+        await ShowsAsync(owner, "Finished: 0 of 1 sent").WithJobAsync("announcements", A);
+        _stage.Sink.Refuses = null;
+        await SendAsync();
+        await ShowsAsync(owner, "Finished: 1 of 1 sent").WithJobAsync("announcements", A);
+        Assert.Equal(["ann@old.example"], Told);
+        Assert.Equal(2, _stage.Sink.Attempts);
+
+        async Task SendAsync()
+        {
+            await PressSendAsync(owner, await owner.GoAsync(ForumChange.AnnouncingPage));
+            await owner.SendAsync("#confirm", ("Confirmed", "true"));
+        }
+
+        Task ReachAsync(int lowest)
+        {
+            A.Daemon.SchemaStep = lowest;
+            return Wait.UntilAsync(() => Task.FromResult(A.Service<IWriteState>().LastSchemaStep == lowest), $"step {lowest}");
+        }
     }
 
     [Fact]

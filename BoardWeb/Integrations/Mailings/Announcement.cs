@@ -6,10 +6,6 @@ public static class AnnouncementState
     public const string Begun = "begun",
         Sent = "sent",
         Stopped = "stopped";
-
-    /// <summary>The first row of an announcement of a move has it instead of <see cref="Begun"/>. So an earlier release, which would send
-    /// it to all members, does not find it.</summary>
-    public const string MoveBegun = "move-begun";
 }
 
 /// <summary>What an administrator has typed.</summary>
@@ -23,7 +19,7 @@ public sealed record AnnouncementText(string Subject, string Body, Guid? Group)
 
 /// <param name="Row">The id of its first row, which has its time.</param>
 /// <param name="Recipients">Their number when it began.</param>
-/// <param name="State">Begun, sent or stopped, as in <see cref="AnnouncementState"/>.</param>
+/// <param name="State">One of <see cref="AnnouncementState"/>.</param>
 public sealed record Announcement(Guid Id, Guid Row, Guid Author, AnnouncementText Text, int Recipients, string State);
 
 /// <param name="Failed">The mail server refused them, or gave no answer.</param>

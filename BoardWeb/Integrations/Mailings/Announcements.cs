@@ -28,13 +28,13 @@ public sealed class Announcements(
     /// <summary>The number of announcements in a list: the running ones, and then the latest.</summary>
     private const int MaxListed = 20;
 
-    private const string FirstStates = $"('{AnnouncementState.Begun}', '{AnnouncementState.MoveBegun}')";
-
     private const string End = $"""
-        SELECT MAX(e.state) FROM announcement e WHERE e.announcement_id = a.announcement_id AND e.state NOT IN {FirstStates}
+        SELECT MAX(e.state) FROM announcement e WHERE e.announcement_id = a.announcement_id AND e.state <> '{AnnouncementState.Begun}'
         """;
 
-    private readonly Cache<int, List<Announcement>> _listed = new(1, feed.Versions, (_, _) => feed.Versions.Of(CoreTables.Announcement));
+    private readonly Cache<int, List<Announcement>> _listed = new(1, feed.Versions, (_, _) =>
+        feed.Versions.Of(CoreTables.Announcement, CoreTables.MoveAnnouncement)
+    );
 
     /// <summary>Those that have not ended, the oldest first, as of the feed's last step.</summary>
     public async Task<List<Announcement>> RunningAsync(CancellationToken cancel) =>
@@ -102,17 +102,19 @@ public sealed class Announcements(
     /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public Task<WriteResult> BeginAsync(Guid id, Guid author, AnnouncementText text, int recipients, params Guid[] files)
     {
-        var state = text.IsOfMove ? AnnouncementState.MoveBegun : AnnouncementState.Begun;
-        object?[] values = [id, author, text.Group, text.Subject, text.Body, recipients, state];
+        var table = text.IsOfMove ? CoreTables.MoveAnnouncement : CoreTables.Announcement;
+        object?[] values = text.IsOfMove
+            ? [id, author, text.Subject, text.Body, recipients]
+            : [id, author, text.Group, text.Subject, text.Body, recipients, AnnouncementState.Begun];
         return writes.WriteAsync(
             new(
                 next =>
                     [
                         .. files.Select(file => new NewRow(next(), CoreTables.AnnouncementFile, [id, file])),
-                        new NewRow(next(), CoreTables.Announcement, values),
+                        new NewRow(next(), table, values),
                         Logged(next(), author, AnnouncementState.Begun),
                     ],
-                new("announcement", "announcement_id", Ids.Bytes(id))
+                new(table.Name, "announcement_id", Ids.Bytes(id))
             )
         );
     }
@@ -145,6 +147,10 @@ public sealed class Announcements(
 
     private async Task<List<Announcement>> ReadAsync()
     {
+        const string Columns = "announcement_id, id, author_id, subject, body, recipients";
+        var begun = $"SELECT {Columns}, group_id, 0 AS is_of_move FROM announcement WHERE state = '{AnnouncementState.Begun}'";
+        if (feed.Has(CoreTables.MoveAnnouncement))
+            begun += $" UNION ALL SELECT {Columns}, NULL, 1 FROM move_announcement";
         var rows = await database.ReadAsync(c =>
             c.Query<(
                 byte[] Id,
@@ -154,13 +160,13 @@ public sealed class Announcements(
                 string Body,
                 byte[]? Group,
                 long Recipients,
-                string First,
+                long IsOfMove,
                 string? End
             )>(
                 $"""
                 SELECT a.announcement_id, a.id, a.author_id, a.subject, LEFT(a.body, {CoreTables.MaxBody}), a.group_id, a.recipients,
-                  a.state, ({End}) AS ended
-                FROM announcement a WHERE a.state IN {FirstStates} AND {ValidId.Is("a.id")}
+                  a.is_of_move, ({End}) AS ended
+                FROM ({begun}) a WHERE {ValidId.Is("a.id")}
                 ORDER BY ({End}) IS NULL DESC, a.id DESC LIMIT {MaxListed}
                 """
             )
@@ -171,7 +177,7 @@ public sealed class Announcements(
                     Ids.Of(r.Id),
                     Ids.Of(r.Row),
                     Ids.Of(r.Author),
-                    new(r.Subject, r.Body, Ids.OrNull(r.Group)) { IsOfMove = r.First == AnnouncementState.MoveBegun },
+                    new(r.Subject, r.Body, Ids.OrNull(r.Group)) { IsOfMove = r.IsOfMove != 0 },
                     (int)r.Recipients,
                     r.End ?? AnnouncementState.Begun
                 ))

@@ -35,7 +35,7 @@ public sealed class MailingRecipients(
     /// <summary>Null unless the account is a recipient now.</summary>
     public async Task<Recipient?> FindAsync(Mailing mailing, Guid account, CancellationToken cancel)
     {
-        var rows = mailing.IsOfMove ? await moved.OfAsync(account, cancel) : await ReadAsync(mailing, "=", account, cancel);
+        var rows = mailing.IsOfMove ? await moved.OfAsync(mailing.Id, account, cancel) : await ReadAsync(mailing, "=", account, cancel);
         return await CheckAsync(mailing, rows, cancel) is [var only] ? only : null;
     }
 
@@ -43,7 +43,7 @@ public sealed class MailingRecipients(
     private async Task<List<Guid>> MovedAsync(Mailing mailing, CancellationToken cancel)
     {
         var (all, addresses) = (new List<Guid>(), new HashSet<string>(StringComparer.OrdinalIgnoreCase));
-        foreach (var page in (await moved.AllAsync(cancel)).Chunk(ReadAtOnce))
+        foreach (var page in (await moved.AllAsync(mailing.Id, cancel)).Chunk(ReadAtOnce))
             all.AddRange((await CheckAsync(mailing, [.. page], cancel)).Where(to => addresses.Add(to.Address)).Select(to => to.Account.Id));
         return all;
     }
