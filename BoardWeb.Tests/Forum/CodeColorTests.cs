@@ -91,6 +91,18 @@ public sealed class CodeColorTests
         Assert.Equal(await Colors.AddToAsync(usual, default), await colors.AddToAsync(usual, default));
     }
 
+    [Fact]
+    public async Task An_export_always_gets_colors_and_takes_none_from_guests()
+    {
+        var clock = new FakeTimeProvider();
+        using var colors = new CodeColors(clock);
+        clock.AutoAdvanceAmount = CodeColors.Budget;
+        await colors.AddToAsync(Html("js", "let slow;"), CodeColors.Use.Export, default);
+        clock.AutoAdvanceAmount = TimeSpan.Zero;
+        Assert.Contains("c-word", await colors.AddToAsync(Html("js", "let next;"), CodeColors.Use.Export, default));
+        Assert.Contains("c-word", await colors.AddToAsync(Html("js", "let guest;"), CodeColors.Use.Passersby, default));
+    }
+
     private static string Html(string language, string code) => MarkdownText.ToHtml($"```{language}\n{code}\n```");
 
     private static async Task<string> ColorAsync(string language, string code) => (await Colors.AddToAsync(Html(language, code), default))!;

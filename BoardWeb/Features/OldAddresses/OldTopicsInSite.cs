@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
@@ -31,7 +32,7 @@ internal sealed class OldTopicsInSite(OldForums forums, OldTargets targets, Topi
         var redirects = new List<SiteRedirect>();
         foreach (var key in keys)
         {
-            if (await targets.AddressAsync(forum.Id, new(OldPlace.Topic, $"{key}"), SiteLayout.Guest, cancel) is not { } address)
+            if (await targets.AddressAsync(forum.Id, new(OldPlace.Topic, $"{key}"), Identity.Guest, cancel) is not { } address)
                 continue;
             var title = directory.Known.ShownEntryOf(Viewer.Guest, Guid.Parse(address.Split('/')[2]))?.Title ?? "";
             var paths = PathsOf(forum.Program, key, Uri.EscapeDataString(TopicAddress.WordsOf(title)));

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages.Site;
@@ -11,7 +12,7 @@ internal sealed class TagsInSite(SiteLists lists, TagDirectory tags, TopicReader
     public string Name => "tags";
 
     public async Task<IEnumerable<Guid>> SubjectsAsync(CancellationToken cancel) =>
-        (await tags.VisibleAsync(SiteLayout.Guest, cancel)).All().Select(tag => tag.Name.Id);
+        (await tags.VisibleAsync(Identity.Guest, cancel)).All().Select(tag => tag.Name.Id);
 
     public async Task<SiteStep> ReadAsync(SitePlace place, string host, CancellationToken cancel)
     {

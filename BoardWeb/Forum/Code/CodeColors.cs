@@ -49,19 +49,22 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
     /// <summary>Only boards with formulas load it.</summary>
     private FormulaHtml? _formulas;
 
-    private enum Use
+    public enum Use
     {
         Posts,
         Previews,
+
+        /// <summary>An old topic that a guest reads. So crawlers cannot take the colors from members.</summary>
         Passersby,
+
+        /// <summary>It has no budget, because its pages stay as they are. A node runs one export at a time, and others get their turn after
+        /// each post.</summary>
+        Export,
     }
 
     /// <param name="html">A rendered post.</param>
     /// <returns>Null if the node has no time for it now. The post must then be shown without colors, and not be cached.</returns>
     public ValueTask<string?> AddToAsync(string html, CancellationToken cancel) => AddToAsync(html, Use.Posts, cancel);
-
-    /// <summary>The same for an old topic that a guest reads. So crawlers cannot take the colors from members.</summary>
-    public ValueTask<string?> AddForPasserbyAsync(string html, CancellationToken cancel) => AddToAsync(html, Use.Passersby, cancel);
 
     public async ValueTask<string> AddToPreviewAsync(string? html, CancellationToken cancel) =>
         await AddToAsync(html ?? "", Use.Previews, cancel) ?? html!;
@@ -73,7 +76,8 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
         _turn.Dispose();
     }
 
-    private async ValueTask<string?> AddToAsync(string html, Use use, CancellationToken cancel)
+    /// <inheritdoc cref="AddToAsync(string, CancellationToken)"/>
+    public async ValueTask<string?> AddToAsync(string html, Use use, CancellationToken cancel)
     {
         if (!Block().IsMatch(html) || Block().Matches(html) is not { Count: > 0 } blocks)
             return html;
@@ -86,7 +90,7 @@ public sealed partial class CodeColors(TimeProvider time, IFileVersionProvider? 
             {
                 if (!_known.TryGet(key, out parts))
                 {
-                    if (_seconds.WaitFor(use, 0) is not null)
+                    if (use != Use.Export && _seconds.WaitFor(use, 0) is not null)
                         return null;
                     _known.Put(key, parts = RenderBlocks(blocks, use));
                 }

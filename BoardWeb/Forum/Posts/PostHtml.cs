@@ -63,12 +63,31 @@ public sealed class PostHtml(
         var (posts, details) = (page.Posts, await DetailsAsync(page.Posts, reader, host, cancel));
         if (page.IsKept)
             return new PostCards.Kept(await KeptAsync(posts, positions, details, cancel));
+        var use = reader?.Identity is { IsAuthenticated: true } ? CodeColors.Use.Posts : CodeColors.Use.Passersby;
+        return await DirectAsync(posts, positions, details, use, cancel);
+    }
+
+    /// <summary>As <see cref="ReadAsync"/> for a guest, but code gets its colors and formulas are set however busy the node is.</summary>
+    public async ValueTask<PostCards> ExportAsync(
+        IReadOnlyList<PostView> posts,
+        PostPositions? positions,
+        string host,
+        CancellationToken cancel
+    ) => await DirectAsync(posts, positions, await DetailsAsync(posts, Identity.Guest, host, cancel), CodeColors.Use.Export, cancel);
+
+    private async ValueTask<PostCards> DirectAsync(
+        IReadOnlyList<PostView> posts,
+        PostPositions? positions,
+        List<(Guid Post, object Detail)> details,
+        CodeColors.Use use,
+        CancellationToken cancel
+    )
+    {
         var (cards, own) = (new PostCard[posts.Count], details.ToLookup(d => d.Post, d => d.Detail));
-        var isPasserby = reader?.Identity is not { IsAuthenticated: true };
         for (var i = 0; i < cards.Length; i++)
         {
             var post = With(posts[i], own);
-            cards[i] = (await CardAsync(post, positions?.NumberOf(post.Id), avatars.AddressOf(post.AuthorId), isPasserby, cancel)).Card;
+            cards[i] = (await CardAsync(post, positions?.NumberOf(post.Id), avatars.AddressOf(post.AuthorId), use, cancel)).Card;
         }
         return new PostCards.Direct(cards, _parts, time.GetUtcNow());
     }
@@ -144,7 +163,7 @@ public sealed class PostHtml(
             var key = (post.Id, number, language, own.Count == 0 ? 0 : own[post.Id].Aggregate(0, HashCode.Combine));
             if (!_known.TryGet(key, out var card) || (card.Avatar, card.Age) != (avatar, age) || !card.Shows(post))
             {
-                var (made, isFinal) = await CardAsync(post, number, avatar, isPasserby: false, cancel);
+                var (made, isFinal) = await CardAsync(post, number, avatar, CodeColors.Use.Posts, cancel);
                 made.AddTo(html ??= new(), _parts, now);
                 card = new(post, avatar, age, html.TakeFragment());
                 if (isFinal)
@@ -161,7 +180,7 @@ public sealed class PostHtml(
         PostView post,
         int? number,
         string? avatar,
-        bool isPasserby,
+        CodeColors.Use use,
         CancellationToken cancel
     )
     {
@@ -169,7 +188,7 @@ public sealed class PostHtml(
         var plain = PostHeadings.BelowAuthor(HeadingAddresses.AddTo(PostWords.Translate(post.Html), post.Id, post.Topic));
         if (post.MayLinkTopics)
             plain = TopicLinks.Apply(plain, post.Details.OfType<TitledLink>());
-        var colored = await (isPasserby ? colors.AddForPasserbyAsync(plain, cancel) : colors.AddToAsync(plain, cancel));
+        var colored = await colors.AddToAsync(plain, use, cancel);
         var text = post.DetailOf<ITextDetail>()?.ApplyTo(colored ?? plain) ?? colored ?? plain;
         return (new(post, text, await BelowAsync(post), number, avatar), colored is not null);
     }

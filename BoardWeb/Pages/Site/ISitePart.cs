@@ -1,8 +1,9 @@
+using Connect.BoardWeb.Accounts;
 using Connect.Node.Moving;
 
 namespace Connect.BoardWeb.Pages.Site;
 
-/// <summary>Adds pages to the static site. It must read as <see cref="SiteLayout.Guest"/>. A feature registers it as a scoped
+/// <summary>Adds pages to the static site. It must read as <see cref="Identity.Guest"/>. A feature registers it as a scoped
 /// service.</summary>
 public interface ISitePart
 {

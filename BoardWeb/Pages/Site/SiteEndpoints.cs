@@ -57,8 +57,8 @@ internal static class SiteEndpoints
     {
         if (await RefusalAsync(context) is { } refusal)
             return refusal;
-        var file = await visible.FindAsync(id, SiteLayout.Guest, context.RequestAborted);
-        return file?.Named(name ?? "") is { } content && FilePermissions.MaySee(file, SiteLayout.Guest)
+        var file = await visible.FindAsync(id, Identity.Guest, context.RequestAborted);
+        return file?.Named(name ?? "") is { } content && FilePermissions.MaySee(file, Identity.Guest)
             ? await serving.SendAsync(context, file, content, file.Type)
             : Problem(404, "Guests can see no file with this id and name.");
     }
@@ -68,7 +68,7 @@ internal static class SiteEndpoints
         if (!context.User.May(Right.Export))
             return Problem(403, "Only administrators can export the board as a static site.");
         await context.RequestServices.GetRequiredService<ChangeFeed>().RecentAsync(context.RequestAborted);
-        return context.RequestServices.GetRequiredService<ClosedBoard>().Excludes(SiteLayout.Guest)
+        return context.RequestServices.GetRequiredService<ClosedBoard>().Excludes(Identity.Guest)
             ? Problem(409, "A static site has only what guests can read, and this board is for members only. Export it as jsonl.")
             : null;
     }

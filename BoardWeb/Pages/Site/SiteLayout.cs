@@ -1,4 +1,3 @@
-using System.Security.Claims;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
@@ -12,8 +11,6 @@ namespace Connect.BoardWeb.Pages.Site;
 /// <summary>What surrounds each page of the static site: the board's look, without its search, sign-in and scripts.</summary>
 internal sealed class SiteLayout(BoardSettingsReader settings, ChannelColors colors)
 {
-    public static readonly ClaimsPrincipal Guest = new(new ClaimsIdentity());
-
     /// <summary>The server of the site sends no such header.</summary>
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; media-src 'self'; "

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Web.Fragments;
@@ -26,7 +27,7 @@ internal sealed class SiteLists(SiteLayout layout, TopicRows rows, TopicRowHtml 
         CancellationToken cancel
     )
     {
-        var shown = await rows.OfAsync([.. pinned.Concat(recent.Take(PageSize)).DistinctBy(topic => topic.Id)], SiteLayout.Guest, cancel);
+        var shown = await rows.OfAsync([.. pinned.Concat(recent.Take(PageSize)).DistinctBy(topic => topic.Id)], Identity.Guest, cancel);
         html.Add($"<ul class=\"list topics\">").AddAll(rowHtml.RenderAll(shown, keeps: false));
         html.Add($"</ul>");
         var next = recent.Count > PageSize ? $"{recent[PageSize - 1].LastPost}" : null;

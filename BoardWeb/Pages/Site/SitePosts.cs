@@ -37,7 +37,7 @@ internal sealed class SitePosts(PostPages pages, PostPositionReader positions, P
 
     private async Task<string> RenderAsync(List<PostView> posts, PostPositions? numbers, string host, CancellationToken cancel)
     {
-        var cards = await html.ReadAsync(new(posts, false, false) { IsKept = false }, numbers, SiteLayout.Guest, host, cancel);
+        var cards = await html.ExportAsync(posts, numbers, host, cancel);
         var writer = new PageWriter(new DefaultHttpContext(), new(null, [], []));
         cards.AddTo(writer, ..);
         var text = StaticHtml.WithoutActions(writer.Html.Take());

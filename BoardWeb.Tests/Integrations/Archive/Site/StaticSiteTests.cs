@@ -83,6 +83,7 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
         var shown = site.Open($"/t/{topic}");
         Assert.Equal(shown.Body!.TextContent, site.Open($"/t/{topic}/gr%C3%BCner-tee-script-alert-1-script").Body!.TextContent);
         Assert.Equal("Hot", shown.QuerySelector(".prose strong")!.TextContent);
+        Assert.Equal("let", shown.QuerySelector(".prose code .c-word")!.TextContent);
         string[] words = ["Asked twice.", "Friday", "At the crane", "The public version.", "Grüner Tee"];
         Assert.All(words, word => Assert.Contains(word, shown.Body.TextContent));
         Assert.EndsWith("1", shown.QuerySelector(".reaction")!.TextContent);
