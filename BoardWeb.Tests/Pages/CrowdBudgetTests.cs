@@ -25,6 +25,7 @@ using Connect.Node.Decisions;
 using Connect.Node.Settings;
 using Connect.Node.Tables;
 using Dapper;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Pages;
@@ -312,6 +313,10 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
 
         await crowd.WriteAsync(next => [new NewDecision(next(), posts[6], DecisionProperty.Review, Approval.Rejected, by, "")]);
         await AssertCountAsync(Held - 1);
+        await crowd.WriteAsync(next => [new NewPostRevision(next(), posts[5], by, RevisionKind.Restore, "")]);
+        Assert.InRange(await crowd.RowsAsync(() => AssertCountAsync(Held - 1)), 0, 50);
+        await crowd.WriteAsync(next => [new NewDecision(next(), posts[6], DecisionProperty.Review, Approval.Approved, by, "")]);
+        await AssertCountAsync(Held);
 
         async Task AssertCountAsync(int expected) => Assert.Equal(expected, (await positions.OfAsync(topic, default))!.Count);
     }
@@ -319,12 +324,23 @@ public sealed class CrowdBudgetTests(CrowdBudgetTests.Crowd crowd) : IClassFixtu
     [Fact]
     public async Task After_a_move_into_a_long_topic_pages_do_not_wait_until_its_posts_are_checked_for_parts()
     {
-        var (attached, topic) = (crowd.Node.Service<PostsWithParts>(), await crowd.TopicAsync(crowd.General));
+        var topic = await crowd.TopicAsync(crowd.General);
         await crowd.WriteAsync(next => Enumerable.Range(0, People).Select(_ => crowd.Post(next(), topic)));
         var note = new RowChange(CoreTables.ImportNote, 1, Guid.CreateVersion7(), [Ids.Bytes(topic)]);
 
-        Assert.InRange(await crowd.RowsAsync(() => attached.ApplyAsync([note], default)), 1, People);
-        Assert.False(attached.IsComplete);
+        // The board's own one does not read in the background here, so it is never complete.
+        using var attached = ActivatorUtilities.CreateInstance<PostsWithParts>(crowd.Node.App.Services);
+        await attached.StartAsync(default);
+        await Wait.UntilAsync(() => Task.FromResult(attached.IsComplete), "the parts of all posts are known");
+
+        Assert.InRange(await crowd.RowsAsync(MoveAsync), 1, People);
+        await attached.StopAsync(default);
+
+        async Task MoveAsync()
+        {
+            await attached.ApplyAsync([note], default);
+            Assert.False(attached.IsComplete);
+        }
     }
 
     [Fact]
