@@ -164,7 +164,8 @@ public sealed class TopicDirectory(
             Volatile.Write(ref _postsVersion, long.MaxValue);
         foreach (var topic in topics)
         {
-            if (!changed.Contains(topic.Key) && topic.Where(p => p.IsLive).MaxBy(p => dates.Of(p.Id)) is { } latest)
+            var live = topic.Where(p => p.IsLive && (arrived.Contains(p.Id) || revised.Contains(p.Id)));
+            if (!changed.Contains(topic.Key) && live.MaxBy(p => dates.Of(p.Id)) is { } latest)
                 Known.AddPost(topic.Key, dates.Of(latest.Id), latest.Author);
             // A post that is live but not public is a duplicate. Its original can have just arrived.
             // ModerationCount watches only the topic for such changes to the posts that it has checked.

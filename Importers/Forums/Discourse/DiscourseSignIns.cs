@@ -38,7 +38,7 @@ internal sealed class DiscourseSignIns
     public IEnumerable<OldRest> Rest(long imported)
     {
         var others = _site.Rows(Associated).Count(row => !Array.Exists(Sources, source => source.Name == row.Key("provider_name")));
-        var unusable = Sources.Sum(source => LinksOf(source).Count()) - imported;
+        var unusable = Sources.Sum(source => LinksOf(source).Count) - imported;
         return
         [
             new(OldKind.SignIn, others, "by other sites than GitHub and Google"),
