@@ -1,13 +1,14 @@
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Pages.Site;
 using Connect.BoardWeb.Web.Fragments;
 using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Duplicates;
 
 /// <summary>What a reader gets of the original and of the duplicates of a topic that they see. It needs no query.</summary>
-public sealed class DuplicateLinks(DuplicateDirectory duplicates, TopicDirectory directory, TopicLinks links)
+public sealed class DuplicateLinks(DuplicateDirectory duplicates, TopicDirectory directory, TopicLinks links) : ISiteNotice
 {
     /// <summary>The number of duplicates that an original names, so that its question stays in view.</summary>
     public const int MaxShown = 5;

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
+using Connect.BoardWeb.Pages.Site;
 
 namespace Connect.BoardWeb.Features.Duplicates;
 
@@ -14,6 +15,7 @@ internal sealed class DuplicatesFeature : Feature
         services.AddSingleton<ITopicPart>(p => p.GetRequiredService<DuplicateDirectory>());
         services.AddSingleton(new PagePart(PageSlot.TopicSettings, "/Features/Duplicates/_DuplicateRow.cshtml"));
         services.AddSingleton<PagePart>(NoticeOf);
+        services.AddSingleton<ISiteNotice>(p => p.GetRequiredService<DuplicateLinks>());
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => DuplicateEndpoints.Map(api);

@@ -46,6 +46,8 @@ public sealed class AssigneeMenu(IdeaWriter writer, AccountReader accounts, Boar
         MenuChoice[] nobody = assigned is [null] ? [] : [new("nobody", T["Ideas.Unassigned"]) { Takes = true }];
         if (typed.Length == 0)
             return [.. mine, .. nobody, .. people];
+        if (typed.Equals("me", StringComparison.OrdinalIgnoreCase))
+            return [.. mine, .. people];
         // Enter must not assign a topic to somebody whom the text does not name.
         people.AddRange(nobody.Where(choice => choice.Text.StartsWith(typed, StringComparison.OrdinalIgnoreCase)));
         return people.Count > 0 || mine[0].Text.Split(' ').Contains(typed, StringComparer.OrdinalIgnoreCase) ? [.. people, .. mine] : [];

@@ -33,9 +33,11 @@ public sealed record FigureColumn(string Id, string Title, string Unit, Func<Per
 
     public string TextOf(PeriodFigures figures) => Format(ValueOf(figures));
 
-    /// <param name="months">At least one, the oldest first.</param>
+    /// <param name="months">The oldest first. A line needs at least two.</param>
     public KeyFigure ChartOf(PeriodFigures total, IReadOnlyList<(CalendarMonth Month, PeriodFigures Figures)> months)
     {
+        if (months.Count < 2)
+            return new($"chart-{Id}", Title, TextOf(total), Note, []);
         List<int?> points = [.. months.Select(each => ValueOf(each.Figures))];
         return new($"chart-{Id}", Title, TextOf(total), Note, points)
         {

@@ -4,7 +4,7 @@ namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>A large number with a small chart, in the language of the request.</summary>
 /// <param name="Note">Follows the number.</param>
-/// <param name="Points">The line passes over those without a value.</param>
+/// <param name="Points">The line passes over those without a value. Without any, there is no chart.</param>
 public sealed record KeyFigure(string Id, string Title, string Value, string Note, IReadOnlyList<int?> Points)
 {
     /// <summary>Stands for a figure without a value.</summary>
