@@ -30,6 +30,7 @@ public sealed class TriageTests(MariaDbStage ring)
         Assert.Contains(sam.Name, TextOf(await ChooseFirstAsync(), "[data-menu=assignee]"));
         Assert.Equal(["Assign to me", "Nobody"], (await ChoicesAsync("assignee", "")).Take(2));
         Assert.Contains(ada.Name, TextOf(await ChooseFirstAsync(), "[data-menu=assignee]"));
+        Assert.Equal("Assign to me", (await ChoicesAsync("assignee", "me"))[0]);
         Assert.Empty(await ChoicesAsync("assignee", $"No {_x}"));
         Assert.Equal($"There is no person named “No {_x}”.", ReasonIn(await ada.Browser.SendAsync("#choices", ("give", $"No {_x}"))));
         await ChoicesAsync("assignee", "nobody");

@@ -98,6 +98,10 @@ public sealed class FigureTests
         csv = (await ada.Browser.FollowAsync("#export-channels")).Body!.TextContent;
         Assert.Contains($"\"{year}-03\",\"'=Help\",\"1\",\"1\",\"1\",\"100\",\"100\",\"90\"", csv);
 
+        page = await ada.Browser.GoAsync($"/admin/figures?from={year}-03&to={year}-03");
+        Assert.Equal("1", page.QuerySelector("#chart-posts b")!.TextContent);
+        Assert.Empty(page.QuerySelectorAll(".key-figures polyline, .key-figures .axis"));
+
         page = await ada.Browser.GoAsync("/admin/figures?to=spring");
         Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);
         Assert.Contains("is not a month", page.QuerySelector("main .fault")!.TextContent);

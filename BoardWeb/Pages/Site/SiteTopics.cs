@@ -17,7 +17,8 @@ internal sealed class SiteTopics(
     TopicReader topics,
     ChannelReader channels,
     MovedPlaces places,
-    IEnumerable<ITopicPart> parts
+    IEnumerable<ITopicPart> parts,
+    IEnumerable<ISiteNotice> notices
 ) : ISitePart
 {
     public string Name => "topics";
@@ -42,6 +43,8 @@ internal sealed class SiteTopics(
             return SiteStep.None;
         var topic = (await parts.DescribeAsync([found], cancel))[0];
         var html = HeadOf(topic, await channels.FindAsync(topic.Channel, Viewer.Guest, cancel));
+        foreach (var notice in notices)
+            notice.AddTo(html, topic, Viewer.Guest);
         if (place.Number == 1 && topic.Kind?.BadgeOf(topic) is { } kind)
             html.Add($"<p class=\"prose\"><img class=\"drawing\" src=\"{address}/drawing/picture\" alt=\"{kind}\"></p>");
         if (place.Number > 1 || next is not null)

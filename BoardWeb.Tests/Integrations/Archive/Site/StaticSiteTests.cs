@@ -106,6 +106,34 @@ public sealed class StaticSiteTests(BrowserTests.Chromium chromium) : IClassFixt
     }
 
     [Fact]
+    public async Task A_duplicate_and_its_original_link_each_other_only_if_both_are_public()
+    {
+        await using var board = await NewBoard.StartAsync();
+        using var admin = board.Node.Client(board.Token);
+        await CallAsync(admin, "POST channels", """{"slug":"unseen","title":"UNSEEN channel","audience":"members"}""");
+        var original = (await TopicAsync(admin, "general", "The pump leaks", "Since Monday."))["id"];
+        var hidden = (await TopicAsync(admin, "unseen", "UNSEEN original", "UNSEEN first"))["id"];
+        var again = await DuplicateAsync("general", "Water on the floor", original);
+        await DuplicateAsync("unseen", "UNSEEN duplicate", original);
+        var ofHidden = await DuplicateAsync("general", "A wet bilge", hidden);
+
+        var site = new ExportedSite(board);
+        await site.ExportAsync();
+
+        Assert.Contains($"t/{original}", site.TargetOf($"/t/{again}", "The pump leaks"));
+        Assert.Contains($"t/{again}", site.TargetOf($"/t/{original}", "Water on the floor"));
+        Assert.Empty(site.Open($"/t/{ofHidden}").QuerySelector("#original")!.Children);
+        Assert.DoesNotContain("UNSEEN", site.Everything, StringComparison.OrdinalIgnoreCase);
+
+        async Task<JsonNode?> DuplicateAsync(string channel, string title, JsonNode? of)
+        {
+            var topic = (await TopicAsync(admin, channel, title, $"{title}, again."))["id"];
+            await CallAsync(admin, $"PUT topics/{topic}/duplicate", $$"""{"original":"{{of}}"}""");
+            return topic;
+        }
+    }
+
+    [Fact]
     public async Task A_further_export_replaces_only_its_own_files_and_a_failed_one_changes_nothing()
     {
         var faults = new Faults();
