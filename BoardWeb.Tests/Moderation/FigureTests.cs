@@ -112,12 +112,28 @@ public sealed class FigureTests
     {
         using var spammer = await TestAccount.NewAsync(_stage, _stage.A);
         await ada.CallAsync("PATCH channels/help", new { moderators = new { people = new[] { bob.Name } }, allowMoreReaders = true });
-        await ada.CallAsync("POST channels", new { slug = "staff", title = "Staff", audience = "moderators" });
+        await ada.CallAsync(
+            "POST channels",
+            new
+            {
+                slug = "staff",
+                title = "Staff",
+                audience = "moderators",
+            }
+        );
         await ada.CallAsync("PUT words", new { word = "lottery", effect = "wait" });
         var (forAda, forBob) = ($"{await FiguresAsync(ada)}", await FiguresAsync(bob));
         Assert.Null(forBob["total"]!["newMembers"]);
 
-        await ann.CallAsync("POST conversations", new { to = new[] { bob.Name, ada.Name }, title = "Between us", body = "Hello" });
+        await ann.CallAsync(
+            "POST conversations",
+            new
+            {
+                to = new[] { bob.Name, ada.Name },
+                title = "Between us",
+                body = "Hello",
+            }
+        );
         await ada.CallAsync($"POST topics/{open}/notes", new { body = "A note" });
         await bob.ReplyAsync(open, "Win the lottery");
         await ann.TopicAsync("help", "A lottery");

@@ -33,15 +33,11 @@ internal sealed partial class SiteFiles(SiteFolder folder, BoardClient administr
         {
             var paths = new ConcurrentDictionary<string, string?>();
             // Two names of one file can have the same path.
-            await Parallel.ForEachAsync(
-                group.Distinct().GroupBy(upload => upload.Id),
-                options,
-                async (versions, until) =>
-                {
-                    foreach (var (id, name) in versions)
-                        paths[AddressOf(id, name)] = await DownloadAsync(id, name, until);
-                }
-            );
+            await Parallel.ForEachAsync(group.Distinct().GroupBy(upload => upload.Id), options, async (versions, until) =>
+            {
+                foreach (var (id, name) in versions)
+                    paths[AddressOf(id, name)] = await DownloadAsync(id, name, until);
+            });
             foreach (var (address, path) in paths)
                 folder.Index.AddAnswer(address, path);
         }
@@ -61,17 +57,14 @@ internal sealed partial class SiteFiles(SiteFolder folder, BoardClient administr
     /// <returns>Null if guests do not get it.</returns>
     public async Task<SiteLink?> AssetAsync(Uri url, CancellationToken cancel)
     {
-        var saved = await folder.Index.OnceAsync(
-            url.AbsolutePath,
-            async () =>
-            {
-                var path = await DownloadAsync(guest, url.PathAndQuery, type => SitePaths.OfAsset(url.AbsolutePath, type), cancel);
-                if (Path.GetExtension(path) == ".css")
-                    foreach (Match font in Font().Matches(await folder.ReadAsync(path!, cancel)))
-                        await AssetAsync(new(url, font.Groups["name"].Value), cancel);
-                return path;
-            }
-        );
+        var saved = await folder.Index.OnceAsync(url.AbsolutePath, async () =>
+        {
+            var path = await DownloadAsync(guest, url.PathAndQuery, type => SitePaths.OfAsset(url.AbsolutePath, type), cancel);
+            if (Path.GetExtension(path) == ".css")
+                foreach (Match font in Font().Matches(await folder.ReadAsync(path!, cancel)))
+                    await AssetAsync(new(url, font.Groups["name"].Value), cancel);
+            return path;
+        });
         return saved is null ? null : SiteLink.To(saved);
     }
 

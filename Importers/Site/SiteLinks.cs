@@ -81,14 +81,11 @@ internal sealed partial class SiteLinks(SiteIndex index, SiteFiles files, BoardC
     {
         if (!CanRedirect().IsMatch(url.AbsolutePath))
             return null;
-        return await index.OnceAsync(
-            $"redirect {url.PathAndQuery}",
-            async () =>
-            {
-                using var answer = await guest.AskAsync(HttpMethod.Head, url.PathAndQuery, cancel);
-                return answer.Headers.Location?.OriginalString;
-            }
-        );
+        return await index.OnceAsync($"redirect {url.PathAndQuery}", async () =>
+        {
+            using var answer = await guest.AskAsync(HttpMethod.Head, url.PathAndQuery, cancel);
+            return answer.Headers.Location?.OriginalString;
+        });
     }
 
     [GeneratedRegex(@"\A/[fF]/(?<id>[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/(?<name>[^/]+)\z")]

@@ -181,15 +181,13 @@ public sealed class MoveAnnouncementTests : IAsyncLifetime
         const int Addresses = 2000;
         await _stage.StartAsync("MariaDB", settings => settings.Mail.PerMinute = 300);
         foreach (var numbers in Enumerable.Range(0, Addresses + 500).Chunk(500))
-            await Old.ImportAsync(
-                [
-                    .. from number in numbers
-                    let id = OldPeople.Id()
-                    let address = OldPeople.Address(id, $"r{number % Addresses}@old.example")
-                    from item in new[] { OldPeople.Account(id, $"Reader {number}"), address }
-                    select item,
-                ]
-            );
+            await Old.ImportAsync([
+                .. from number in numbers
+                let id = OldPeople.Id()
+                let address = OldPeople.Address(id, $"r{number % Addresses}@old.example")
+                from item in new[] { OldPeople.Account(id, $"Reader {number}"), address }
+                select item,
+            ]);
         await ImportAsync("Ann", "ann@old.example");
         using var owner = await OwnerAsync(A);
         await PressSendAsync(owner, await owner.GoAsync(ForumChange.AnnouncingPage));

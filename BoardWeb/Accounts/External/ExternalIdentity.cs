@@ -31,11 +31,7 @@ public sealed record ExternalIdentity(string Provider, byte[] SubjectHash, strin
 
     /// <param name="names">The names at the site, the preferred one first.</param>
     public static ExternalIdentity Of(string provider, string issuer, string subject, params IEnumerable<string?> names) =>
-        new(
-            provider,
-            Node.Security.SubjectHash.Of(issuer, subject),
-            names.Select(Propose).FirstOrDefault(n => n.Length > 0) ?? ""
-        );
+        new(provider, Node.Security.SubjectHash.Of(issuer, subject), names.Select(Propose).FirstOrDefault(n => n.Length > 0) ?? "");
 
     /// <summary>The identity for an encrypted cookie.</summary>
     public ClaimsPrincipal ToPrincipal() =>

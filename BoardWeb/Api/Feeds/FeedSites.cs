@@ -38,9 +38,8 @@ public static partial class FeedSites
     /// <param name="sites">As <see cref="Parse"/> returns them.</param>
     /// <param name="origin">The header of a request.</param>
     public static bool Allows(string sites, string origin) =>
-        Array.Exists(
-            sites.Split(' ', StringSplitOptions.RemoveEmptyEntries),
-            site => origin == site || origin == $"https://{site}" || origin == $"http://{site}"
+        Array.Exists(sites.Split(' ', StringSplitOptions.RemoveEmptyEntries), site =>
+            origin == site || origin == $"https://{site}" || origin == $"http://{site}"
         );
 
     /// <summary>Reads addresses as people type or paste them.</summary>

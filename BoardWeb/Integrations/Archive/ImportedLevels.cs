@@ -31,8 +31,8 @@ public sealed class ImportedLevels(IEnumerable<ITagIds> tags) : IImportRule
             return item;
         var name = tag.ValueKind == JsonValueKind.String ? tag.GetString()! : "";
         var completed = JsonObject.Create(item)!;
-        completed["topic"] =
-            tags.Select(ids => ids.IdOf(name)).FirstOrDefault() ?? throw new FormatException("'tag' is not a valid name for a tag.");
+        completed["topic"] = tags.Select(ids => ids.IdOf(name)).FirstOrDefault()
+            ?? throw new FormatException("'tag' is not a valid name for a tag.");
         return JsonSerializer.SerializeToElement(completed);
     }
 

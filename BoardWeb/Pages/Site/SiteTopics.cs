@@ -36,7 +36,10 @@ internal sealed class SiteTopics(
         {
             // Guests do not get the title of a merged topic, so it has only this address.
             return await places.FollowMergeAsync(place.Subject, Viewer.Guest, cancel) is { } into
-                ? SiteStep.None with { Redirects = [new(address, into.Address)] }
+                ? SiteStep.None with
+                {
+                    Redirects = [new(address, into.Address)],
+                }
                 : SiteStep.None;
         }
         if (await posts.ReadAsync(found.Id, place.AfterId, host, cancel) is not var (first, cards, next))

@@ -99,8 +99,7 @@ internal sealed class DiscourseIdeas
         && row.Text("assigned_to_type") is null or "User";
 
     private bool ShowsAssignees(OldAudience readers) =>
-        _site.IsOn("assigns_public")
-        || (readers.Level == OldLevel.Named && !readers.Groups.Except(AssigningGroups).Any());
+        _site.IsOn("assigns_public") || (readers.Level == OldLevel.Named && !readers.Groups.Except(AssigningGroups).Any());
 
     private string[] AssigningGroups => (_site.Setting("assign_allowed_on_groups") ?? StaffGroup).Split('|');
 

@@ -229,9 +229,7 @@ public sealed class KeptPeopleTests : IAsyncLifetime
     }
 
     private async Task<Guid> TopicAsync(int number) =>
-        Uuid7.FromBytes(
-            await _board.SqlAsync(c => c.QuerySingle<byte[]>($"SELECT id FROM topic WHERE title = 'Topic {number}'"))
-        );
+        Uuid7.FromBytes(await _board.SqlAsync(c => c.QuerySingle<byte[]>($"SELECT id FROM topic WHERE title = 'Topic {number}'")));
 
     /// <summary>Those of the topics 1 and 2, of category 3, and of the tag.</summary>
     private async Task<string> LevelsAsync(PlainBrowser browser)
