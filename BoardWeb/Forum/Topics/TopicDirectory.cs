@@ -141,7 +141,8 @@ public sealed class TopicDirectory(
         relatives.ForEach(post => feed.Versions.Add(CoreTables.PostRevision, post));
         var posts = await Posts.ReadAsync([.. PostsOf(changes).Union(relatives).Union(dates.Changed)], cancel);
         LastRead = posts;
-        changed.UnionWith(posts.Where(post => dates.Changed.Contains(post.Id)).Select(post => post.Topic));
+        // While ids are ahead of the clock, some can have dates and others not yet, so only a query finds the latest post.
+        changed.UnionWith(posts.Where(post => dates.Changed.Contains(post.Id) || post.Id > dates.Horizon).Select(post => post.Topic));
         // The review of a topic also decides about the replies in it.
         var reviews = rows[CoreTables.Decision].Where(c => c.TextIn("property") == DecisionProperty.Review);
         await Posts.ReadTopicsAsync(imported.Union(reviews.Select(c => c.IdIn("subject_id"))), cancel);
@@ -164,8 +165,7 @@ public sealed class TopicDirectory(
             Volatile.Write(ref _postsVersion, long.MaxValue);
         foreach (var topic in topics)
         {
-            var live = topic.Where(p => p.IsLive && (arrived.Contains(p.Id) || revised.Contains(p.Id)));
-            if (!changed.Contains(topic.Key) && live.MaxBy(p => dates.Of(p.Id)) is { } latest)
+            if (!changed.Contains(topic.Key) && topic.Where(p => p.IsLive).MaxBy(p => dates.Of(p.Id)) is { } latest)
                 Known.AddPost(topic.Key, dates.Of(latest.Id), latest.Author);
             // A post that is live but not public is a duplicate. Its original can have just arrived.
             // ModerationCount watches only the topic for such changes to the posts that it has checked.
