@@ -73,7 +73,7 @@ public sealed record TokenItem(
 }
 
 /// <param name="Provider">The name of the site in the settings.</param>
-/// <param name="LeadsHere">False if another account was linked to the same login earlier. Then the login signs in to that account.</param>
+/// <param name="LeadsHere">False if the same login is also linked to another account, and signs in to that one.</param>
 public sealed record LoginItem(Guid Id, string Provider, DateTimeOffset LinkedAt, bool LeadsHere)
 {
     public static LoginItem Of(ExternalLogin l) => new(l.Id, l.Provider, l.LinkedAt, l.IsActive);

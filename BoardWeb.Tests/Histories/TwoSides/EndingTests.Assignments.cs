@@ -9,6 +9,7 @@ public sealed partial class EndingTests
     [InlineData("nobody", true)]
     [InlineData("another", true)]
     [InlineData("finished", true)]
+    [InlineData("duplicate", true)]
     [InlineData("moved", true)]
     [InlineData("kind", true)]
     [InlineData("hidden", false)]
@@ -25,6 +26,7 @@ public sealed partial class EndingTests
                 "nobody" => A.CallAsync($"PATCH topics/{topic}/idea", new { assignee = "" }),
                 "another" => A.CallAsync($"PATCH topics/{topic}/idea", new { assignee = _host.Reader.Name }),
                 "finished" => A.CallAsync($"PATCH topics/{topic}/idea", new { status = "declined" }),
+                "duplicate" => A.CallAsync($"PUT topics/{topic}/duplicate", new { original = await OtherAsync() }),
                 "moved" => A.CallAsync($"PATCH topics/{topic}", new { channel = "general" }),
                 "kind" => A.CallAsync($"PUT channels/{channel}/kind", new { kind = "" }),
                 "hidden" => A.CallAsync($"PATCH topics/{topic}", new { hidden = true }),
@@ -35,6 +37,9 @@ public sealed partial class EndingTests
         Assert.Equal(["assign-off"], KindsOf(await NewsAsync()));
         Assert.Equal([$"{(hasTitle ? Title : "A topic")} | Your assignment to a topic has ended"], await MailsAsync());
         Assert.Equal(hasTitle ? $"/t/{topic}" : "/assigned", await AddressAsync());
+
+        async Task<Guid> OtherAsync() =>
+            (Guid)(await A.CallAsync($"POST channels/{channel}/topics", new { title = "Earlier", body = NewName() }))["id"]!;
     }
 
     [Fact]

@@ -58,7 +58,8 @@ internal sealed class AssignmentEndings(
     {
         // An accepted answer is the expected end of the work, and no news.
         var isSetToFinished = Idea.IsFinished(ideas.StatusOf(topic.Id)) && Idea.IsFinished(topic.State.Text(IdeaKinds.Status) ?? "");
-        var finished = isSetToFinished ? topic.State[IdeaKinds.Status] : null;
+        var duplicate = ideas.StatusOf(topic.Id) == IdeaKinds.Declined ? topic.State[TopicKinds.DuplicateOf] : null;
+        var finished = isSetToFinished ? topic.State[IdeaKinds.Status] : duplicate;
         var left = ideas.KindOf(topic.Channel) is null ? await LeftAsync(topic, cancel) : null;
         var deleted =
             topic.IsEmpty && !topic.IsHidden ? await posts.AfterAsync(topic.Id, null, PostReader.PageSize, Viewer.Staff, cancel) : [];

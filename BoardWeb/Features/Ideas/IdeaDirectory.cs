@@ -61,7 +61,9 @@ public sealed class IdeaDirectory(
     public IEnumerable<Guid> AssignedSince(DateTimeOffset since) =>
         from key in _state.Latest.Keys
         where key.Property == IdeaKinds.Assignee
-        let changed = Ids.Highest(AssignmentOf(key.Topic), _state.Latest.GetValueOrDefault((key.Topic, IdeaKinds.Status)).Id)
+        let changed = ((string[])[IdeaKinds.Assignee, IdeaKinds.Status, TopicKinds.DuplicateOf]).Max(property =>
+            _state.Latest.GetValueOrDefault((key.Topic, property)).Id
+        )
         where Uuid7.TimeOf(changed) >= since || (AssigneeOf(key.Topic) is not null && !Idea.IsFinished(StatusOf(key.Topic)))
         select key.Topic;
 
