@@ -272,6 +272,8 @@ public class RingSimulationTests
             + "at 13.165 restore-backup n5 for 6.481; at 17.787 delete-rows n3 of 1; at 25.644 share-identity n4 n2; "
             + "at 27.619 purge-logs n3"
     )]
+    // The news that its server's port was open carried an old state of replication, so n2 set the same source again.
+    [InlineData("seed 320631416; nodes 3; engine MySQL; latency 0.014; uneven-links yes; lasts 1; post-every 1; acknowledge Zone")]
     // n4 returns while broken links keep n3 out of the ring.
     [InlineData("nodes 4; engine MySQL; at 16.683 drop-large n3 for 19.016; at 23.823 kill-node n4")]
     // n2 served alone with rows of a donor that had lost its disk, and its next daemon did not know that.

@@ -195,9 +195,11 @@ public sealed partial class RingAgent(
             return;
         }
         own.Found(finding);
-        Step(new AgentInput.ServerChecked(Now, own.Replica, own.Fault, own.Identity));
+        // An open port says nothing about replication, and the last look can be older than a change of the source.
         if (finding == Finding.Up)
             _lookNow.Wake();
+        else
+            Step(new AgentInput.ServerChecked(Now, own.Replica, own.Fault, own.Identity));
     }
 
     private void MemberPart(Member member, Part part, Finding finding)
