@@ -41,7 +41,7 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
         if (channel.Slug != slug)
             return RedirectPermanent($"/c/{channel.Slug}{Request.QueryString}");
         // Those who come to ask or to read need the latest topics, and not the list of work.
-        var opensWithKind = channel.Extra is not { IsForQuestions: true } || Viewer.Of(User).Moderates(channel.Id);
+        var opensWithKind = channel.Extra is not { IsForQuestions: true } || User.MayIn(Right.ArrangeTopic, channel.Id);
         if (channel.KindAddress is { } address && opensWithKind && sort is null && before is null)
             return LocalRedirect(address);
         Channel = channel;
