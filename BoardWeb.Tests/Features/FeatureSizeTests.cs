@@ -15,6 +15,8 @@ public sealed class FeatureSizeTests
         .. from project in Projects
         from path in Directory.EnumerateFiles(Path.Combine(Programs.Repository, project), "*", SearchOption.AllDirectories)
         where Path.GetExtension(path) is ".cs" or ".cshtml" or ".razor" or ".js" or ".css" or ".sql"
+        // These files name the tables and columns of other forums, such as Discourse's topic_template.
+        where !path.Contains("/Importers/Forums/", StringComparison.Ordinal)
         select (Path.GetRelativePath(Programs.Repository, path), File.ReadAllText(path)),
     ];
 

@@ -14,7 +14,7 @@ internal sealed class MovedChannels
     private const int MaxDepth = 32;
 
     private readonly ForumIds _ids;
-    private readonly MovedTemplates _templates;
+    private readonly MovedIdeas _ideas;
     private readonly Dictionary<string, OldChannel> _old;
     private readonly OrderedDictionary<string, Planned> _channels = [];
     private readonly Dictionary<string, string> _bySlug = [];
@@ -33,7 +33,7 @@ internal sealed class MovedChannels
     )
     {
         (_ids, _old) = (ids, channels.ToDictionary(c => c.Key));
-        _templates = new(ids, tally);
+        _ideas = new(ids, tally);
         var (parents, present) = (channels.Select(c => c.Parent).ToHashSet(), board.Channels.Select(c => c.Id).ToHashSet());
         // One that an earlier import has created stays, because people can have used it here.
         List<OldChannel> kept =
@@ -147,7 +147,7 @@ internal sealed class MovedChannels
                 yield return MovedObject.Decision(channel.Id, ChannelKinds.Description, description, _ids.Forum);
             if (channel.Old.Purpose is not OldPurpose.Topics and var purpose)
                 yield return MovedObject.Decision(channel.Id, ChannelKinds.Kind, purpose.ToString().ToLowerInvariant(), _ids.Forum);
-            foreach (var item in _templates.Of(channel.Old, channel.Id))
+            foreach (var item in _ideas.Of(channel.Old, channel.Id))
                 yield return item;
         }
     }

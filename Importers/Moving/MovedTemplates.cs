@@ -7,14 +7,9 @@ using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Importers.Moving;
 
-/// <summary>The templates for new topics, and those for replies, which become saved replies.</summary>
+/// <summary>The templates for replies, which become saved replies, and what all kinds of templates share.</summary>
 internal sealed class MovedTemplates(ForumIds ids, MoveTally tally)
 {
-    public IEnumerable<MovedObject> Of(OldChannel channel, Guid id) =>
-        channel.Template.Length > 0 && Fits(channel.Template, MaxTemplate)
-            ? Named(id, IdeaKinds.Template, "topic-template", new() { ["channel"] = id, ["body"] = channel.Template })
-            : [];
-
     public IEnumerable<MovedObject> Of(IEnumerable<OldReply> replies, ForumLinks links)
     {
         var count = 0;
@@ -36,7 +31,7 @@ internal sealed class MovedTemplates(ForumIds ids, MoveTally tally)
     }
 
     /// <summary>Also counts the template.</summary>
-    private bool Fits(string text, int max)
+    public bool Fits(string text, int max)
     {
         if (string.IsNullOrWhiteSpace(text) || text.Length > max)
         {
@@ -49,7 +44,7 @@ internal sealed class MovedTemplates(ForumIds ids, MoveTally tally)
 
     /// <summary>A row with a text, and the decision that names it. Another text gets another row, so a newer dump changes only the
     /// decision.</summary>
-    private MovedObject[] Named(Guid subject, string property, string type, JsonObject fields)
+    public MovedObject[] Named(Guid subject, string property, string type, JsonObject fields)
     {
         fields["author"] = ids.Forum;
         var row = DerivedId.Of(Uuid7.TimeOf(subject), $"forum {type}", $"{subject:N}\n{fields.ToJsonString()}");

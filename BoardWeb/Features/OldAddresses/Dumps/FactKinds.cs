@@ -108,7 +108,10 @@ internal sealed class FactKinds(IEnumerable<Table> tables)
         new("sign-in", CoreTables.ExternalLogin, ["account_id", "subject_hash"], """{"linked":false}"""),
         new("attention", CoreTables.Attention, ["topic_id", "account_id"], """{"level":"normal"}""") { IsPersonal = true },
         new("subscription", CoreTables.MailSubscription, ["account_id", "kind"], "{}") { IsPersonal = true },
-        new("idea-vote", tables.Single(t => t.Name == "idea_vote"), ["topic_id", "author_id"], """{"given":false}""") { IsPersonal = true },
+        new("idea-vote", tables.Single(t => t.Export?.Type == "idea-vote"), ["topic_id", "author_id"], """{"given":false}""")
+        {
+            IsPersonal = true,
+        },
     ];
 
     /// <exception cref="FormatException">There is none.</exception>
