@@ -25,7 +25,7 @@ public interface ITopicMenu
     /// <summary>In addresses.</summary>
     string Name { get; }
 
-    /// <summary>The shortcut, which <c>keys.js</c> and <c>_Keys.cshtml</c> list too.</summary>
+    /// <summary>The shortcut, which <c>triage.js</c> and <c>_Keys.cshtml</c> list too.</summary>
     char Key { get; }
 
     string Title { get; }

@@ -76,10 +76,8 @@ function go(address) {
   if (address) location.assign(address);
 }
 
-// Opens a menu of triage.js, if the page has it.
-const menu = key => () => document.querySelector(`[data-menu][aria-keyshortcuts=${key}]`)?.click();
-
-const actions = {
+// triage.js adds its own.
+export const actions = {
   j: () => move(1),
   k: () => move(-1),
   c: () => go(document.getElementById('new-topic')?.href),
@@ -87,10 +85,6 @@ const actions = {
   q: quote,
   l: like,
   e: () => write('a[href$="#edit"]'), // see compose.js
-  x: () => document.activeElement?.closest(rows)?.querySelector('.select-row')?.click(),
-  s: menu('s'),
-  a: menu('a'),
-  t: menu('t'),
   '/': search,
   u: unread,
   'g h': () => go('/'),
@@ -108,8 +102,7 @@ document.addEventListener('keydown', event => {
   // A dialog that was just closed keeps the focus for a moment.
   if (typing && !dialog.contains(typing)) return;
   const two = `${before} ${event.key}`;
-  const keys = event.timeStamp - since < 1000 && Object.hasOwn(actions, two) ? two : event.key;
-  const action = Object.hasOwn(actions, keys) ? actions[keys] : null;
+  const action = (event.timeStamp - since < 1000 && actions[two]) || actions[event.key];
   [before, since] = [event.key, event.timeStamp];
   if (!action) return;
   // Otherwise the key would be typed into the focused field.

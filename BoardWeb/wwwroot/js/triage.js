@@ -244,3 +244,10 @@ document.addEventListener('click', event => {
   const topics = list?.targets() ?? [`${button.dataset.topic}`];
   if (topics.length && !wasOpen(button)) open(button, topics, document.activeElement);
 });
+
+/** @type {{ actions: Record<string, () => void> }} */
+const { actions } = await import(`${document.querySelector('script[src^="/js/keys.js"]')?.getAttribute('src')}`);
+/** @param {Element | null | undefined} element */
+const press = element => element instanceof HTMLElement && element.click();
+for (const key of 'sat') actions[key] = () => press(document.querySelector(`[data-menu][aria-keyshortcuts=${key}]`));
+actions.x = () => press(document.activeElement?.closest('.list > li')?.querySelector('.select-row'));
