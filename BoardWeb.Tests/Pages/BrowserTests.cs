@@ -701,7 +701,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         var post = (await page.Locator("article.post .post-foot > a").Last.GetAttributeAsync("href"))!;
         await page.GotoAsync(post + "#edit");
         await EditorIn(page).FillAsync("Another paragraph with another_very_long_word_" + new string('w', 80));
-        await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Save post" }).ClickAsync();
         await ArriveAsync(page, "/t/");
         var wide = $"```\n{new string('z', 90)}\n```\n\n|a|b|c|d|e|f|g|h|i|j|k|l|\n|-|-|-|-|-|-|-|-|-|-|-|-|";
         for (var i = 0; i < 2; i++) // two posts of one author in the queue
