@@ -57,7 +57,8 @@ internal sealed class AssignmentEndings(
     private async Task<CommitmentEnd?> OfTopicAsync(TopicView topic, CancellationToken cancel)
     {
         // An accepted answer is the expected end of the work, and no news.
-        var isSetToFinished = Idea.IsFinished(ideas.StatusOf(topic.Id)) && Idea.IsFinished(topic.State.Text(IdeaKinds.Status) ?? "");
+        var status = ideas.RequestOf(topic.Id)?.Status ?? ideas.StatusOf(topic.Id);
+        var isSetToFinished = Idea.IsFinished(status) && Idea.IsFinished(topic.State.Text(IdeaKinds.Status) ?? "");
         var duplicate = ideas.StatusOf(topic.Id) == IdeaKinds.Declined ? topic.State[TopicKinds.DuplicateOf] : null;
         var finished = isSetToFinished ? topic.State[IdeaKinds.Status] : duplicate;
         var left = ideas.KindOf(topic.Channel) is null ? await LeftAsync(topic, cancel) : null;

@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
