@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
@@ -11,37 +10,35 @@ namespace Connect.BoardWeb.Forum.Topics;
 /// of a moderator are those of a member.</summary>
 public sealed class NotedTopics(BoardDatabase database, TopicDirectory directory) : IProjection
 {
-    private const string Sql = $"""
-        SELECT p.topic_id, p.id FROM decision d FORCE INDEX (by_value) STRAIGHT_JOIN post p ON p.id = d.subject_id
-        WHERE d.property = '{DecisionProperty.Review}' AND d.value IN ('{Approval.ForStaff}', '{Approval.Disputed}')
-        """;
-
     /// <summary>By topic, an id that none of these posts exceeds.</summary>
     private volatile ConcurrentDictionary<Guid, Guid> _highest = new();
 
     /// <summary>False if the topic has no such post with a higher id, as of the feed's last step.</summary>
     public bool MayHaveAfter(Guid topic, Guid post) => _highest.GetValueOrDefault(topic) > post;
 
-    public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
         if (changes.Any(change => change.Table == CoreTables.ImportNote))
-            return ResetAsync(cancel);
-        // Held and deleted posts count too, because telling them from notes would need a query.
-        foreach (var post in directory.LastRead.Where(post => !post.IsLive))
-            Add(_highest, post.Topic, post.Id);
-        return Task.CompletedTask;
+            await ResetAsync(cancel);
+        else if (directory.LastRead.Where(post => !post.IsLive).Select(post => $"0x{post.Id:N}").ToList() is [_, ..] posts)
+            await AddAsync(_highest, "by_subject", $"AND d.subject_id IN ({string.Join(',', posts)})", cancel);
     }
 
-    public async Task ResetAsync(CancellationToken cancel) => _highest = await database.ReadAsync(Read, cancel);
-
-    private static ConcurrentDictionary<Guid, Guid> Read(DbConnection connection)
+    public async Task ResetAsync(CancellationToken cancel)
     {
         var highest = new ConcurrentDictionary<Guid, Guid>();
-        foreach (var (topic, post) in connection.QueryOnce<(byte[], byte[])>(Sql))
-            Add(highest, Ids.Of(topic), Ids.Of(post));
-        return highest;
+        await AddAsync(highest, "by_value", "", cancel);
+        _highest = highest;
     }
 
-    private static void Add(ConcurrentDictionary<Guid, Guid> highest, Guid topic, Guid post) =>
-        highest[topic] = Ids.Highest(highest.GetValueOrDefault(topic), post);
+    private async Task AddAsync(ConcurrentDictionary<Guid, Guid> highest, string index, string which, CancellationToken cancel)
+    {
+        var sql = $"""
+            SELECT p.topic_id, MAX(p.id) FROM decision d FORCE INDEX ({index}) STRAIGHT_JOIN post p ON p.id = d.subject_id
+            WHERE d.property = '{DecisionProperty.Review}' AND d.value IN ('{Approval.ForStaff}', '{Approval.Disputed}') {which}
+            GROUP BY p.topic_id
+            """;
+        foreach (var (topic, post) in await database.ReadAsync(c => c.QueryOnce<(byte[], byte[])>(sql), cancel))
+            highest[Ids.Of(topic)] = Ids.Highest(highest.GetValueOrDefault(Ids.Of(topic)), Ids.Of(post));
+    }
 }
