@@ -62,6 +62,12 @@ public sealed class BulkWorkTests
             Assert.Equal(new PostCounts(shown, published), counts[person]);
         }
         Assert.Equal(Posts - (Posts / Writers), counts.Values.Sum(count => count.Shown));
+
+        // So does the pass over all posts, which an export of thousands of members takes.
+        var silent = Enumerable.Range(0, 5000).Select(_ => Guid.CreateVersion7());
+        var ofAll = (await contributions.PostsOfAsync([.. people.Skip(1), .. silent], Viewer.Guest, Cancel))!;
+        Assert.All(people.Skip(1), person => Assert.Equal(counts[person], ofAll[person]));
+        Assert.Equal(counts.Values.Sum(count => count.Shown) - counts[people[0]].Shown, ofAll.Values.Sum(count => count.Shown));
     }
 
     [Fact]

@@ -120,7 +120,7 @@ public sealed partial class NewMembers : IDisposable
     {
         var now = _time.GetUtcNow();
         var user = Identity.Of(account, "standing", now);
-        var isNew = await UntilAsync(user, cancel, published) is not null || await IsHeldAsync(user, mayQuery: false, cancel, published);
+        var isNew = await LackAsync(user, cancel, published) is not null || await IsHeldAsync(user, mayQuery: false, cancel, published);
         return Standings.Of(account, now, isNew);
     }
 
@@ -161,7 +161,23 @@ public sealed partial class NewMembers : IDisposable
     }
 
     /// <summary>A sentence that says until when the user is new; null if they are not.</summary>
-    private async Task<string?> UntilAsync(ClaimsPrincipal user, CancellationToken cancel, int? published = null)
+    private async Task<string?> UntilAsync(ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (await LackAsync(user, cancel) is not var (settles, written))
+            return null;
+        var day = settles is { } at ? Times.Format(at) : null;
+        if (written is not { } few)
+            return T["NewUntilDay", day!];
+        var (wanted, there) = (T.Count("PublishedNeeded", Limits.Posts), T.Count("PublishedSoFar", few));
+        return day is null ? T["NewUntilPosts", wanted, there] : T["NewUntilBoth", day, wanted, there];
+    }
+
+    /// <summary>What keeps the user new: a day that has not come, or too few posts. Null if they are not new.</summary>
+    private async Task<(DateTimeOffset? Settles, int? Written)?> LackAsync(
+        ClaimsPrincipal user,
+        CancellationToken cancel,
+        int? published = null
+    )
     {
         var limits = Limits;
         if (
@@ -177,12 +193,7 @@ public sealed partial class NewMembers : IDisposable
         var written =
             limits.Posts > 0 && _search.IsComplete ? published ?? await PublishedAsync(account, limits.Posts, cancel) : limits.Posts;
         var few = written < limits.Posts;
-        if (!young && !few)
-            return null;
-        if (!few)
-            return T["NewUntilDay", Times.Format(settles)];
-        var (wanted, there) = (T.Count("PublishedNeeded", limits.Posts), T.Count("PublishedSoFar", written));
-        return young ? T["NewUntilBoth", Times.Format(settles), wanted, there] : T["NewUntilPosts", wanted, there];
+        return young || few ? (young ? settles : null, few ? written : null) : null;
     }
 
     private async Task<int> PublishedAsync(Guid account, int limit, CancellationToken cancel)

@@ -13,11 +13,22 @@ public sealed record ListedMember(AccountView Account, Standing Standing, DateTi
 public sealed class MemberListing(AccountReader accounts, NewMembers newcomers, Contributions contributions)
 {
     /// <returns>In the same order.</returns>
-    public async Task<List<ListedMember>> OfAsync(IReadOnlyList<MemberEntry> entries, Viewer viewer, CancellationToken cancel)
+    public async Task<List<ListedMember>> OfAsync(IReadOnlyList<MemberEntry> entries, Viewer viewer, CancellationToken cancel) =>
+        await WithPostsAsync(entries, await PostsOfAsync(entries, viewer, cancel), cancel);
+
+    /// <inheritdoc cref="Contributions.PostsOfAsync"/>
+    public Task<Dictionary<Guid, PostCounts>?> PostsOfAsync(IEnumerable<MemberEntry> entries, Viewer viewer, CancellationToken cancel) =>
+        contributions.PostsOfAsync([.. entries.Select(entry => entry.Id)], viewer, cancel);
+
+    /// <summary>As <see cref="OfAsync"/>, for a part of the members whose posts were counted together.</summary>
+    public async Task<List<ListedMember>> WithPostsAsync(
+        IReadOnlyList<MemberEntry> entries,
+        Dictionary<Guid, PostCounts>? posts,
+        CancellationToken cancel
+    )
     {
         var visits = entries.ToDictionary(entry => entry.Id, entry => entry.Visit);
         List<Guid> ids = [.. entries.Select(entry => entry.Id)];
-        var posts = await contributions.PostsOfAsync(ids, viewer, cancel);
         var listed = new List<ListedMember>();
         foreach (var account in (await accounts.FindAsync(ids, cancel)).Where(account => !account.IsClosed))
         {

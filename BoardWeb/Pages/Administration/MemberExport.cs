@@ -29,11 +29,12 @@ public sealed class MemberExport(
         var now = time.GetUtcNow();
         // All at once, because a visit would move somebody past a cursor.
         var members = (await directory.CurrentAsync(cancel)).Find(filter, now, null, int.MaxValue);
+        var posts = await ExportRetry.ReadAsync(() => listing.PostsOfAsync(members, user, cancel), cancel);
         var addressesOf = withAddresses ? await addresses.BeginExportAsync(user, cancel) : null;
         var separator = await Spreadsheet.BeginAsync(response, "members.csv", Titles(withAddresses), cancel);
         foreach (var some in members.Chunk(RowsAtOnce))
         {
-            var listed = await ExportRetry.ReadAsync(() => listing.OfAsync(some, user, cancel), cancel);
+            var listed = await ExportRetry.ReadAsync(() => listing.WithPostsAsync(some, posts, cancel), cancel);
             var known = addressesOf is null ? null : await ExportRetry.ReadAsync(() => addressesOf([.. some.Select(m => m.Id)]), cancel);
             await response.WriteAsync(string.Concat(listed.Select(member => Spreadsheet.Line(Cells(member, known), separator))), cancel);
         }

@@ -114,7 +114,7 @@ public sealed class Contributions(
         var scope = SearchScope.Everything with { Gate = new(directory, viewer with { OnlyPublished = true }) };
         try
         {
-            List<Guid> authors = [.. accounts.SelectMany(id => merged.WithParts(id)).Distinct()];
+            HashSet<Guid> authors = [.. accounts.SelectMany(id => merged.WithParts(id))];
             return await index.ReadAsync(reader => fold(authors.Count == 0 ? [] : reader.WrittenBy(authors), scope), cancel);
         }
         catch (ObjectDisposedException)

@@ -21,6 +21,9 @@ internal sealed class IndexReader : IDisposable
 {
     private const string Entries = "SELECT place, id, author, languages FROM entry WHERE place BETWEEN ?1 AND ?2 ORDER BY place";
 
+    /// <summary>For more authors, all posts are read. Looking one up in all parts takes as long as reading hundreds of posts.</summary>
+    private const int MaxLookedUp = 1000;
+
     /// <summary>How long a statement waits if the file is locked.</summary>
     private const int LockMilliseconds = 2000;
 
@@ -113,8 +116,14 @@ internal sealed class IndexReader : IDisposable
         MergedRows.Of([.. IndexPart.All.Select(part => Cursor(part, match, AllRows, newestFirst: true))], newestFirst: true).Where(IsPost);
 
     /// <summary>The posts of some accounts, newest first, without those for moderators.</summary>
-    public IEnumerable<IndexEntry> WrittenBy(IEnumerable<Guid> authors) =>
-        ById(Newest(IndexExpression.Is("author", authors)).Select(EntryOf), newestFirst: true).Where(post => !post.IsForModerators);
+    public IEnumerable<IndexEntry> WrittenBy(IReadOnlySet<Guid> authors)
+    {
+        var posts =
+            authors.Count > MaxLookedUp
+                ? EntriesIn(AllRows, newestFirst: true).Where(post => authors.Contains(post.Author))
+                : Newest(IndexExpression.Is("author", authors)).Select(EntryOf);
+        return ById(posts, newestFirst: true).Where(post => !post.IsForModerators);
+    }
 
     /// <summary>Gives posts in the order of their rows their exact order, which is equal on all nodes.</summary>
     public static IEnumerable<IndexEntry> ById(IEnumerable<IndexEntry> posts, bool newestFirst)
