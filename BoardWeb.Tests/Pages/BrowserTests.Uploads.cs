@@ -148,7 +148,7 @@ public sealed partial class BrowserTests
         });
 
         await DropAsync("huge.pdf", (int)FileRules.MaxDatabaseBytes + 1);
-        await Assertions.Expect(page.Locator(".bar + .fault")).ToContainTextAsync("at most 100 MB");
+        await Assertions.Expect(page.Locator(".editor .fault")).ToContainTextAsync("at most 100 MB");
         Assert.Equal(0, pieces);
 
         await DropAsync("results.pdf", 5_000_000);

@@ -109,24 +109,23 @@ public sealed partial class BrowserTests
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task A_reader_on_another_node_sees_a_stroke_while_it_is_drawn()
+    public async Task A_member_on_another_node_sees_a_stroke_while_it_is_drawn()
     {
         using var board = await TestDrawing.WhiteboardAsync(ring);
-        var (ann, guest) = (await DrawerAsync(ring.A, "Ann", board), await OpenAsync(ring.B));
-        await OpenDrawingAsync(guest, board);
+        var (ann, bob) = (await DrawerAsync(ring.A, "Ann", board), await DrawerAsync(ring.B, "Bob", board));
         const string HasInk = $"document.querySelector('{Surface}').getContext('2d').getImageData(150, 100, 1, 1).data[3] > 0";
         var hand = await Hand.OnAsync(ann);
         await hand.PenAsync("mousePressed", 100, 100);
         for (var x = 102; x <= 400; x += 2) // more points than a cursor has
             await hand.PenAsync("mouseMoved", x, 100);
-        await Wait.UntilAsync(() => guest.EvaluateAsync<bool>(HasInk.Replace("150", "390", StringComparison.Ordinal)), "the whole stroke");
+        await Wait.UntilAsync(() => bob.EvaluateAsync<bool>(HasInk.Replace("150", "390", StringComparison.Ordinal)), "the whole stroke");
         await board.HashAsync(edits: 0);
 
         await ann.Keyboard.PressAsync("Escape");
-        await Wait.UntilAsync(async () => !await guest.EvaluateAsync<bool>(HasInk), "the stroke is gone");
+        await Wait.UntilAsync(async () => !await bob.EvaluateAsync<bool>(HasInk), "the stroke is gone");
         await hand.PenAsync("mouseReleased", 400, 100);
         await DragAsync(ann, "Line", (100, 200), (200, 200));
-        await SameAsync(board, edits: 1, shapes: 1, ann, guest);
+        await SameAsync(board, edits: 1, shapes: 1, ann, bob);
         AssertNoFaults();
     }
 

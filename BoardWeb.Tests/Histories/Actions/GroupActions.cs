@@ -134,8 +134,7 @@ internal static class GroupActions
     public static async Task GiveChannelToGroup(Scene s)
     {
         var (channel, group) = (BoardActions.WithTopic(s), s.Any<Group>(g => !g.IsDeleted));
-        (string, object?) confirms = ("allowMoreReaders", true);
-        await Change(s, channel, ("audience", "people"), ("people", Array.Empty<string>()), ("groups", new[] { group.Id }), confirms);
+        await Change(s, channel, ("audience", "people"), ("people", Array.Empty<string>()), ("groups", new[] { group.Id }));
         (channel.Audience, channel.People, channel.Groups) = ("people", [], [group, .. channel.Groups.Where(g => g.IsDeleted)]);
     }
 
