@@ -123,6 +123,24 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Among_many_channels_the_one_that_was_opened_during_a_removal_needs_consent()
+    {
+        var (ann, opened) = (await _board.PersonAsync(), await _board.ChannelAsync("members"));
+        foreach (var channel in new[] { "general", await _board.ChannelAsync("everybody"), await _board.ChannelAsync("members"), opened })
+        {
+            var (topic, _) = await _board.TopicAsync(channel, "Hello");
+            await _board.CallAsync($"POST topics/{topic}/posts", new { body = $"A reply in {channel}" }, ann.Token);
+        }
+        await _board.CallAsync($"PUT accounts/{ann.Id}/removal", new { reason = "Spam" });
+        await _board.CallAsync($"DELETE accounts/{ann.Id}/removal");
+
+        await _board.CallAsync($"PUT accounts/{ann.Id}/removal", new { reason = "Spam" });
+        await _board.CallAsync($"PATCH channels/{opened}", new { audience = "everybody", allowMoreReaders = true });
+
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, await _board.StatusAsync($"DELETE accounts/{ann.Id}/removal"));
+    }
+
+    [Fact]
     public async Task Removed_rides_return_to_new_readers_only_with_consent()
     {
         var (mia, ann) = (await _board.PersonAsync(Roles.Moderator), await _board.PersonAsync());
