@@ -3,6 +3,8 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Mail;
@@ -10,6 +12,7 @@ using Connect.BoardWeb.Reading.Activity;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Histories.Leaks;
 using Connect.BoardWeb.Tests.Integrations.Mail;
+using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
@@ -68,6 +71,30 @@ public sealed class BulkWorkTests
         var ofAll = (await contributions.PostsOfAsync([.. people.Skip(1), .. silent], Viewer.Guest, Cancel))!;
         Assert.All(people.Skip(1), person => Assert.Equal(counts[person], ofAll[person]));
         Assert.Equal(counts.Values.Sum(count => count.Shown) - counts[people[0]].Shown, ofAll.Values.Sum(count => count.Shown));
+    }
+
+    [Theory, InlineData(99, "99"), InlineData(150, "99+")]
+    public async Task A_full_queue_says_that_more_waits_and_shows_no_exact_number(int held, string number)
+    {
+        var (topic, post, writer) = (Id(1, "0"), Id(2, "seq"), Person("1"));
+        await using var stage = await StartAsync(
+            $"""
+            INSERT INTO topic SELECT {topic}, 3, (SELECT MIN(id) FROM channel), {writer}, 'A title', NULL;
+            INSERT INTO post SELECT {post}, 3, {topic}, {writer}, NULL, CONCAT('Text ', seq), NULL FROM seq_0_to_{held};
+            INSERT INTO decision SELECT {Id(3, "seq")}, 3, {post}, '{DecisionProperty.Review}', '{Approval.OfNewMember}', {writer}, ''
+              FROM seq_1_to_{held};
+            """
+        );
+        using var admin = new PlainBrowser(stage.Node.Url);
+        await admin.SignInAsync("administrator", stage.Admin.DefaultRequestHeaders.Authorization!.Parameter!);
+
+        // A page leaves the number out if the database is slow.
+        await Wait.UntilAsync(async () => (await admin.GoAsync("/")).QuerySelector("#queue") is not null, "the queue is counted");
+        var page = await admin.GoAsync("/moderation");
+
+        Assert.Equal(Math.Min(held, Undecided.MaxCounted), page.QuerySelectorAll("section.waiting").Length);
+        Assert.Equal(number, page.QuerySelector("#queue .count")!.FirstChild!.TextContent);
+        Assert.Equal(held > Undecided.MaxCounted, page.QuerySelector("#more-waiting") is not null);
     }
 
     [Fact]

@@ -25,9 +25,6 @@ public sealed class MemberParts(
     NodeNames nodes
 )
 {
-    /// <summary>Higher numbers of notifications are shown as "99+".</summary>
-    private const int MaxShown = 99;
-
     private string? _avatar,
         _bell;
 
@@ -78,7 +75,7 @@ public sealed class MemberParts(
 
     private static string BellOf(int count)
     {
-        var (look, number) = (count > 0 ? "class=\"count\"" : "hidden=\"hidden\"", count > MaxShown ? $"{MaxShown}+" : $"{count}");
+        var (look, number) = (count > 0 ? "class=\"count\"" : "hidden=\"hidden\"", ShortCount.Of(count));
         return $"<span id=\"bell\" {look}>{number}<span class=\"sr\"> {HtmlEncoder.Default.Encode(T["NewNotifications"])}</span></span>";
     }
 

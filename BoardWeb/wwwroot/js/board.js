@@ -98,22 +98,19 @@ export const onReload = (list, begin) => (event, stream) => {
   offerReload(document.getElementById('arrived'));
 };
 
-// The number of reports, posts and people that wait for moderators.
-function showQueue(event) {
-  const count = document.querySelector('#queue .count');
-  if (!count) return;
-  count.firstChild.data = event.data;
-  count.hidden = event.data === '0';
-}
-
-// The number of new notifications.
-function showBell({ data }) {
-  const count = document.getElementById('bell');
+/**
+ * Shows the number of new notifications, or of what waits for moderators.
+ * @param {string} selector
+ */
+const showCount = selector => ({ data }) => {
+  const count = document.querySelector(selector);
   if (!count) return;
   count.firstChild.data = data > 99 ? '99+' : data;
   count.className = 'count';
   count.hidden = data === '0';
-}
+};
+const showQueue = showCount('#queue .count');
+const showBell = showCount('#bell');
 
 function startLiveUpdates(list) {
   const arrived = document.getElementById('arrived');
