@@ -137,6 +137,8 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
                 if (writers.HasFinishedAction && offered[action.Name].IsSubsetOf(scene.Routes))
                     open.Remove(action);
             }
+            // It can run to its end without a row, because views of conversations and of hidden topics do not count.
+            await ActAsync(nameof(ViewActions.ViewTopic));
             writers.Tables.UnionWith((await there.TakeAsync(origin: 11)).Select(row => row.Table));
         }
 
