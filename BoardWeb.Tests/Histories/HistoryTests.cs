@@ -138,7 +138,8 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
                     open.Remove(action);
             }
             // It can run to its end without a row, because views of conversations and of hidden topics do not count.
-            await ActAsync(nameof(ViewActions.ViewTopic));
+            if (round > 20 && await ActAsync(nameof(PostActions.OpenTopic)))
+                await ActAsync(nameof(ViewActions.ViewTopic));
             writers.Tables.UnionWith((await there.TakeAsync(origin: 11)).Select(row => row.Table));
         }
 

@@ -73,7 +73,7 @@ public sealed class BulkWorkTests
         Assert.Equal(counts.Values.Sum(count => count.Shown) - counts[people[0]].Shown, ofAll.Values.Sum(count => count.Shown));
     }
 
-    [Theory, InlineData(99, "99"), InlineData(150, "99+")]
+    [Theory, InlineData(99, "99"), InlineData(100, "99+"), InlineData(150, "99+")]
     public async Task A_full_queue_says_that_more_waits_and_shows_no_exact_number(int held, string number)
     {
         var (topic, post, writer) = (Id(1, "0"), Id(2, "seq"), Person("1"));
@@ -94,7 +94,7 @@ public sealed class BulkWorkTests
 
         Assert.Equal(Math.Min(held, Undecided.MaxCounted), page.QuerySelectorAll("section.waiting").Length);
         Assert.Equal(number, page.QuerySelector("#queue .count")!.FirstChild!.TextContent);
-        Assert.Equal(held > Undecided.MaxCounted, page.QuerySelector("#more-waiting") is not null);
+        Assert.Equal(held >= Undecided.MaxCounted, page.QuerySelector("#more-waiting") is not null);
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public sealed class ModerationModel(
     /// <summary>What was reported, by report.</summary>
     public Dictionary<Guid, ReportedPost> Copies { get; private set; } = [];
 
-    /// <summary>The list of held posts or of reports is full, so later ones may wait.</summary>
+    /// <summary>One of the lists is full, so later entries may wait.</summary>
     public bool HasMore { get; private set; }
 
     [BindProperty]
@@ -90,7 +90,7 @@ public sealed class ModerationModel(
         if (folded.Count > 0)
             Waiting = await approvals.ListAsync(User, cancel, folded);
         var open = (await reports.OpenAsync(User, cancel)).GroupBy(r => r.Post).ToList();
-        HasMore = Math.Max(Waiting.Count, open.Sum(ofPost => ofPost.Count())) >= Undecided.MaxCounted;
+        HasMore = Math.Max(Waiting.Count, open.Sum(ofPost => ofPost.Count())) >= Undecided.MaxCounted || NewPeople.Count >= MaxNewPeople;
         var found = await posts.FindAsync([.. open.Select(g => g.Key)], User, cancel);
         // A report can arrive before its post.
         Topics = (await topics.FindAsync([.. found.Values.Select(p => p.Topic).Distinct()], User, cancel)).ToDictionary(t => t.Id);
