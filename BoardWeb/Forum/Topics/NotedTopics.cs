@@ -34,9 +34,8 @@ public sealed class NotedTopics(BoardDatabase database, TopicDirectory directory
     private async Task AddAsync(ConcurrentDictionary<Guid, Guid> highest, string index, string which, CancellationToken cancel)
     {
         var sql = $"""
-            SELECT p.topic_id, MAX(p.id) FROM decision d FORCE INDEX ({index}) STRAIGHT_JOIN post p ON p.id = d.subject_id
+            SELECT p.topic_id, p.id FROM decision d FORCE INDEX ({index}) STRAIGHT_JOIN post p ON p.id = d.subject_id
             WHERE d.property = '{DecisionProperty.Review}' AND d.value IN ('{Approval.ForStaff}', '{Approval.Disputed}') {which}
-            GROUP BY p.topic_id
             """;
         foreach (var (topic, post) in await database.ReadAsync(c => c.QueryOnce<(byte[], byte[])>(sql), cancel))
             highest[Ids.Of(topic)] = Ids.Highest(highest.GetValueOrDefault(Ids.Of(topic)), Ids.Of(post));
