@@ -124,6 +124,8 @@ public sealed class ModerationModel(
     public async Task<IActionResult> OnPostAsync(string? act, CancellationToken cancel)
     {
         var action = act == "delete" ? SelectionAction.Delete : SelectionAction.Close;
-        return WrittenOrErrorPage("/moderation", await selections.ActAsync(User, new(action, [Post], Reason, null, false), cancel));
+        var outcome = await selections.ActAsync(User, new(action, [Post], Reason, null, false), cancel);
+        // Nobody has typed the id. So the post is not theirs to moderate, or is missing, and both get the same answer.
+        return outcome.Refusal is { Errors: [("ids", var why)] } ? Refused(why) : WrittenOrErrorPage("/moderation", outcome);
     }
 }
