@@ -125,7 +125,7 @@ public sealed class ModerationModel(
     {
         var action = act == "delete" ? SelectionAction.Delete : SelectionAction.Close;
         var outcome = await selections.ActAsync(User, new(action, [Post], Reason, null, false), cancel);
-        // Nobody has typed the id. So the post is not theirs to moderate, or is missing, and both get the same answer.
+        // The id is a hidden field. A missing post and one that this user cannot moderate both get 403.
         return outcome.Refusal is { Errors: [("ids", var why)] } ? Refused(why) : WrittenOrErrorPage("/moderation", outcome);
     }
 }
