@@ -2,7 +2,6 @@ using System.Net.Security;
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Health;
@@ -97,11 +96,11 @@ public sealed class RingObserver(
         var view = membership.Current;
         var order = RingPlanner.Plan(view, settings.Name, agent.Report.Source, new Dictionary<string, string>()).Order;
         var silent = SilentAsync(view);
-        var lost = DaemonsAsync(view.Members.Where(m => m.Liveness is Liveness.Suspect or Liveness.Unreachable));
+        var lost = ExplainAsync(view.Members.Where(m => m.Liveness is Liveness.Suspect or Liveness.Unreachable), areAlive: false);
         var answers = await AnswersAsync(view.Members, cancel);
         // One lost packet can delay a new connection by a second.
         Member[] again = [.. view.Members.Where(m => m.Liveness == Liveness.Alive && !answers.ContainsKey(m.Name))];
-        var late = DaemonsAsync(again);
+        var late = ExplainAsync(again, areAlive: true);
         foreach (var (name, answer) in await AnswersAsync(again, cancel))
             answers[name] = answer;
         var live = answers.Values.Where(a => a.MysqlUp).ToArray();
@@ -136,37 +135,20 @@ public sealed class RingObserver(
         NodeBackup[] backups = [.. answers.Values.Select(a => a.Backup).OfType<NodeBackup>()];
         report = report.WithBackups(backups, time.GetUtcNow()).WithBackupProblems(backups, settings.AlertAfterSeconds, commands);
         report = report.WithTakeover(settings.IsSilent(), settings.Takeover(), backups, commands);
+        // An explanation is out of date if gossip has lost or found its member since.
         return (await late)
             .Concat(await lost)
-            .Where(found => !answers.ContainsKey(found.Name))
-            .Select(found => Unreached(found.Name, found.Daemon))
             .OfType<RingProblem>()
+            .Where(found => !answers.ContainsKey(found.Node) && IsAlive(view, found.Node) == IsAlive(membership.Current, found.Node))
             .Aggregate(report, RingStatus.WithUnreached);
     }
 
-    /// <summary>The problem of a member whose daemon runs, but gives this node no report. A restart would not help it.</summary>
-    /// <param name="daemon">The result of a request for a short answer.</param>
-    /// <returns>Null if nothing shows that it runs.</returns>
-    private RingProblem? Unreached(string name, Finding daemon)
-    {
-        var (me, isAlive) = (settings.Name, membership.Current.Find(name) is { Liveness: Liveness.Alive });
-        if (isAlive && daemon == Finding.Up)
-        {
-            var reason = $"its daemon gives {me} short answers, but no long report. The network drops large packets, or it is overloaded";
-            return BrokenLinkCheck.Problem(name, me, reason, losesLargePackets: true);
-        }
-        return daemon == Finding.Up || (isAlive && daemon == Finding.Silent)
-            ? BrokenLinkCheck.Problem(
-                name,
-                me,
-                $"its daemon runs, so the network between {me} and {name} is probably broken or slow",
-                false
-            )
-            : null;
-    }
+    private static bool IsAlive(View view, string name) => view.Find(name) is { Liveness: Liveness.Alive };
 
-    private Task<(string Name, Finding Daemon)[]> DaemonsAsync(IEnumerable<Member> which) =>
-        Task.WhenAll(which.Select(async m => (m.Name, await SilentMember.LiveAsync(settings.Reach(m.Facts.DaemonUrl), trust, time))));
+    private Task<RingProblem?[]> ExplainAsync(IEnumerable<Member> which, bool areAlive) =>
+        Task.WhenAll(
+            which.Select(m => MissingReport.ExplainAsync(m.Name, settings.Name, settings.Reach(m.Facts.DaemonUrl), areAlive, trust, time))
+        );
 
     /// <summary>Members that gossip does not reach. Often only their daemons have failed, and status must not say more.</summary>
     private async Task<Dictionary<string, SilentMember>> SilentAsync(View view)

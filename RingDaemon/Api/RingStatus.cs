@@ -103,7 +103,7 @@ public static class RingStatus
 
     /// <summary>Adds a member whose daemon runs, but did not answer. What a check has found out about the same link is more
     /// exact.</summary>
-    /// <param name="link">A problem of the kind <see cref="ProblemKind.NotReached"/>.</param>
+    /// <param name="link">What <see cref="MissingReport"/> has found.</param>
     public static RingReport WithUnreached(this RingReport report, RingProblem link)
     {
         bool IsLink(RingProblem found) => found.Node == link.Node && ProblemKind.Of(found.Problem) == ProblemKind.NotReached;

@@ -22,6 +22,19 @@ public sealed record SilentMember(bool Mysql, bool Web)
         return new(await mysql == Finding.Up, await web == Finding.Up);
     }
 
+    /// <summary>Only opens a connection. The machine accepts it, however slow the program behind the port is.</summary>
+    public static async Task<Finding> PortAsync(string url, TimeProvider time)
+    {
+        var uri = new Uri(url);
+        using var connection = await WatchedConnection.OpenAsync(uri.IdnHost, uri.Port, trust: null, Task.Delay(Deadline, time));
+        return connection switch
+        {
+            { Closed: false } => Finding.Up,
+            { NobodyThere: true } => Finding.Refused,
+            _ => Finding.Silent,
+        };
+    }
+
     /// <summary>Asks a daemon or a web server for a short answer.</summary>
     public static Task<Finding> LiveAsync(string url, SslClientAuthenticationOptions trust, TimeProvider time)
     {

@@ -78,7 +78,10 @@ public sealed partial class UnattendedDrill(ITestOutputHelper output)
 
         await ring.WholeAsync();
         output.WriteLine(string.Join('\n', mail.To(Owner).Select(message => message.Subject)));
-        Assert.All(Findings(mail), finding => Assert.True(IsJustified(finding), $"The owner got a mail about: {finding}"));
+        Assert.All(Findings(mail), finding => Assert.True(IsJustified(finding), $"The owner got this mail:\n{MailAbout(finding)}"));
+
+        string? MailAbout(string finding) =>
+            mail.To(Owner).Select(message => message.TextBody).First(text => text?.Contains(finding, StringComparison.Ordinal) == true);
 
         static (string, Func<ForegroundNode, Task>) Kind(string name, Func<ForegroundNode, Task> run) => (name, run);
     }
