@@ -1,6 +1,8 @@
 using Connect.Node.Ring;
 using Connect.RingDaemon.Api;
+using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Tests.Health;
+using Connect.RingDaemon.Tests.Ring;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Connect.RingDaemon.Tests.Api;
@@ -35,12 +37,21 @@ public sealed class MissingReportTests
     [Fact]
     public async Task A_daemon_that_is_frozen_or_gone_is_not_said_to_run()
     {
-        using var daemon = new FakeServer(greets: false);
-        var url = $"http://127.0.0.1:{daemon.Port}";
-        Assert.Null(await ExplainAsync(url, isAlive: false, TimeProvider.System));
+        using var frozen = new FakeServer(greets: false);
 
-        daemon.Dispose();
-        Assert.Null(await ExplainAsync(url, isAlive: true, new FakeTimeProvider()));
+        Assert.Null(await ExplainAsync($"http://127.0.0.1:{frozen.Port}", isAlive: false, TimeProvider.System));
+        Assert.Null(await ExplainAsync($"http://127.0.0.1:{FreePorts.Next()}", isAlive: true, new FakeTimeProvider()));
+    }
+
+    [Fact]
+    public void A_broken_link_that_a_check_has_found_is_the_only_cause_of_a_missing_report()
+    {
+        var slow = new RingProblem("n2", ProblemKind.NoAnswer, "its daemon runs", "");
+        var link = BrokenLinkCheck.Problem("n2", "n3", "large packets are lost", losesLargePackets: true);
+        var ring = RingStatus.Of("", Members.View("n1 n2"), [], new Dictionary<string, NodeReport>(), [], converged: false);
+
+        Assert.Equal([slow with { IsCause = true }], ring.WithUnreached(slow).Problems);
+        Assert.Equal([link with { IsCause = true }], (ring with { Warnings = [link] }).WithUnreached(slow).Problems);
     }
 
     private static Task<RingProblem?> ExplainAsync(string url, bool isAlive, TimeProvider time) =>

@@ -30,8 +30,8 @@ internal static class MissingReport
             (true, Finding.Up) => new(
                 member,
                 ProblemKind.NoAnswer,
-                $"its daemon runs, but gives {me} no report in time. It is starting or overloaded, or the network drops large packets",
-                $"wait until {member} has started. If this lasts, check its load, and the MTU between {member} and {me}"
+                $"its daemon runs, but gives {me} no report. It may be starting or overloaded",
+                $"if this lasts, check the load and the certificate of {member}, and the MTU between {member} and {me}"
             ),
             (true, Finding.Silent) or (false, Finding.Up) => BrokenLinkCheck.Problem(
                 member,

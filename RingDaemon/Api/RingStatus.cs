@@ -107,7 +107,7 @@ public static class RingStatus
     public static RingReport WithUnreached(this RingReport report, RingProblem link)
     {
         bool IsLink(RingProblem found) => found.Node == link.Node && ProblemKind.Of(found.Problem) == ProblemKind.NotReached;
-        var links = report.Problems.Concat(report.Warnings).Where(IsLink).Append(link).DistinctBy(found => found.Problem);
+        var links = report.Problems.Concat(report.Warnings).Append(link).Where(IsLink).DistinctBy(p => p.Problem).DefaultIfEmpty(link);
         return report with
         {
             Problems = [.. report.Problems.Where(found => !IsLink(found)), .. links.Select(found => found with { IsCause = true })],
