@@ -43,15 +43,18 @@ public sealed class MissingReportTests
         Assert.Null(await ExplainAsync($"http://127.0.0.1:{FreePorts.Next()}", isAlive: true, new FakeTimeProvider()));
     }
 
-    [Fact]
-    public void A_broken_link_that_a_check_has_found_is_the_only_cause_of_a_missing_report()
+    [Theory]
+    [InlineData("n1", "cannot be reached from n1")]
+    [InlineData("n3", "cannot be reached from n3, does not answer")]
+    public void Only_a_broken_link_to_the_asking_node_explains_a_missing_report(string from, string expected)
     {
-        var slow = new RingProblem("n2", ProblemKind.NoAnswer, "its daemon runs", "");
-        var link = BrokenLinkCheck.Problem("n2", "n3", "large packets are lost", losesLargePackets: true);
-        var ring = RingStatus.Of("", Members.View("n1 n2"), [], new Dictionary<string, NodeReport>(), [], converged: false);
+        var missing = new RingProblem("n2", ProblemKind.NoAnswer, "its daemon runs", "");
+        var ring = RingStatus.Of("", Members.View("n1 n2 n3"), [], new Dictionary<string, NodeReport>(), [], converged: false) with
+        {
+            Warnings = [BrokenLinkCheck.Problem("n2", from, "large packets are lost", losesLargePackets: true)],
+        };
 
-        Assert.Equal([slow with { IsCause = true }], ring.WithUnreached(slow).Problems);
-        Assert.Equal([link with { IsCause = true }], (ring with { Warnings = [link] }).WithUnreached(slow).Problems);
+        Assert.Equal(expected, string.Join(", ", ring.WithUnreached(missing, "n1").Problems.Select(found => found.Problem)));
     }
 
     private static Task<RingProblem?> ExplainAsync(string url, bool isAlive, TimeProvider time) =>

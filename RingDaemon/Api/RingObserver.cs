@@ -140,7 +140,7 @@ public sealed class RingObserver(
             .Concat(await lost)
             .OfType<RingProblem>()
             .Where(found => !answers.ContainsKey(found.Node) && IsAlive(view, found.Node) == IsAlive(membership.Current, found.Node))
-            .Aggregate(report, RingStatus.WithUnreached);
+            .Aggregate(report, (ring, missing) => ring.WithUnreached(missing, settings.Name));
     }
 
     private static bool IsAlive(View view, string name) => view.Find(name) is { Liveness: Liveness.Alive };

@@ -103,18 +103,21 @@ public static class RingStatus
 
     /// <summary>Adds a member whose daemon runs, but did not answer. What a check has found out about the same link is more
     /// exact.</summary>
-    /// <param name="link">What <see cref="MissingReport"/> has found.</param>
-    public static RingReport WithUnreached(this RingReport report, RingProblem link)
+    /// <param name="missing">What <see cref="MissingReport"/> has found.</param>
+    /// <param name="me">The node that has asked.</param>
+    public static RingReport WithUnreached(this RingReport report, RingProblem missing, string me)
     {
-        bool IsLink(RingProblem found) => found.Node == link.Node && ProblemKind.Of(found.Problem) == ProblemKind.NotReached;
-        var links = report.Problems.Concat(report.Warnings).Append(link).Where(IsLink).DistinctBy(p => p.Problem).DefaultIfEmpty(link);
+        bool IsLink(RingProblem found) => found.Node == missing.Node && ProblemKind.Of(found.Problem) == ProblemKind.NotReached;
+        RingProblem[] links = [.. report.Problems.Concat(report.Warnings).Where(IsLink).DistinctBy(found => found.Problem)];
+        var cause = Array.Find(links, found => found.Problem == ProblemKind.NotReached.With(me).Name) ?? missing;
+        var causes = links.Union([cause]).Select(found => found with { IsCause = true });
         return report with
         {
-            Problems = [.. report.Problems.Where(found => !IsLink(found)), .. links.Select(found => found with { IsCause = true })],
+            Problems = [.. report.Problems.Where(found => !IsLink(found)), .. causes],
             Warnings = [.. report.Warnings.Where(found => !IsLink(found))],
             Nodes =
             [
-                .. report.Nodes.Select(n => n.Name == link.Node ? n with { Daemon = n.Daemon with { Up = true }, Why = link.Reason } : n),
+                .. report.Nodes.Select(n => n.Name == cause.Node ? n with { Daemon = n.Daemon with { Up = true }, Why = cause.Reason } : n),
             ],
         };
     }
