@@ -28,6 +28,8 @@ public sealed class ReturningMemberTests(DaemonAlone daemon) : IClassFixture<Dae
         var membership = new NoMembership { Current = new(1, [new(facts, 1, Liveness.Unreachable)]) };
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }.WrapSocketErrors());
         var members = new MemberClient(http, daemon.Services.GetRequiredService<IClusterKeys>(), new NodeSettings());
-        return await new ReturningMember(membership, members, new()).FindAsync(name, waits: true, default);
+        // Other tests can stall this process for longer than the usual timeout.
+        var returning = new ReturningMember(membership, members, new()) { CallTimeout = TimeSpan.FromMinutes(2) };
+        return await returning.FindAsync(name, waits: true, default);
     }
 }

@@ -13,8 +13,10 @@ public sealed class ReturningMember(IMembership membership, MemberClient members
     /// <summary>From the network of a booting machine to its daemon. It is shorter than the command line waits.</summary>
     public static readonly TimeSpan BootTime = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2),
-        Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long it waits for one answer of the member's daemon or machine.</summary>
+    public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Asks the member's daemon. While only its machine answers, it asks again, for <see cref="BootTime"/>.</summary>
     /// <param name="waits">False to ask only once.</param>
@@ -38,7 +40,7 @@ public sealed class ReturningMember(IMembership membership, MemberClient members
     }
 
     /// <summary>A machine that runs refuses connections to a closed port. That says nothing about a node on this machine.</summary>
-    private static async Task<bool> MachineAnswersAsync(Uri daemon, CancellationToken cancel)
+    private async Task<bool> MachineAnswersAsync(Uri daemon, CancellationToken cancel)
     {
         try
         {
