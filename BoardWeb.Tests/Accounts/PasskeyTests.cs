@@ -16,8 +16,11 @@ namespace Connect.BoardWeb.Tests.Accounts;
 /// name.</summary>
 [Trait("Run", "slow")]
 public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, BrowserTests.Chromium chromium)
-    : IClassFixture<BrowserTests.Chromium>
+    : IClassFixture<BrowserTests.Chromium>,
+        IAsyncDisposable
 {
+    public ValueTask DisposeAsync() => chromium.CloseProfilesAsync();
+
     [Theory]
     [InlineData("MariaDB")]
     [InlineData("MySQL", Traits = ["Run", "all"])]

@@ -15,7 +15,9 @@ namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>Pages in a real browser. Set CONNECT_SCREENSHOTS to a folder to save screenshots there.</summary>
 [Trait("Run", "slow")]
-public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromium) : IClassFixture<BrowserTests.Chromium>
+public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromium)
+    : IClassFixture<BrowserTests.Chromium>,
+        IAsyncDisposable
 {
     /// <summary>Milliseconds until a page must have the expected content. Long, because other tests run at the same time.</summary>
     internal const float PageTimeout = 60_000;
@@ -34,6 +36,8 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
     private static readonly string AxeScript = new BundledAxeScriptProvider().GetScript();
 
     private readonly List<string> _faults = [];
+
+    public ValueTask DisposeAsync() => chromium.CloseProfilesAsync();
 
     [Fact]
     public async Task Posts_appear_on_open_pages_of_another_node()
@@ -1116,6 +1120,13 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
             _playwright = await Playwright.CreateAsync();
             Assertions.SetDefaultExpectTimeout(PageTimeout);
             Browser = await BrowserProgram.LaunchAsync(_playwright);
+        }
+
+        /// <summary>For the end of a test. Its pages would stay connected to the board, and slow down all later tests.</summary>
+        public async ValueTask CloseProfilesAsync()
+        {
+            foreach (var profile in Browser?.Contexts.ToArray() ?? [])
+                await profile.CloseAsync();
         }
 
         public async ValueTask DisposeAsync()

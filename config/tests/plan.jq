@@ -44,6 +44,7 @@ def guessed_seconds:
   elif runs_alone or is_story then 40
   elif is_long then 6
   elif is_quick then 0.01
+  elif .Class | endswith(".BrowserTests") then 4
   else 1
   end;
 
