@@ -27,7 +27,10 @@ public sealed class HttpExchangeClientTests : IDisposable
         var received = new byte[1024];
         var text = "";
         while (!text.EndsWith("\u0001\u0002\u0003", StringComparison.Ordinal))
-            text += Encoding.Latin1.GetString(received, 0, await stream.ReadAsync(received, TestContext.Current.CancellationToken));
+        {
+            var count = await stream.ReadAtLeastAsync(received, 1, cancellationToken: TestContext.Current.CancellationToken);
+            text += Encoding.Latin1.GetString(received, 0, count);
+        }
         Assert.StartsWith("POST /v1/exchange HTTP/1.1", text);
         await stream.WriteAsync(
             Encoding.ASCII.GetBytes($"HTTP/1.1 {status}\r\nContent-Length: 2\r\n\r\nok"),

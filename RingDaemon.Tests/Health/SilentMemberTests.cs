@@ -1,6 +1,7 @@
 using System.Net.Security;
 using Connect.RingDaemon.Health;
 using Connect.Simulator.Network;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Health;
@@ -13,12 +14,12 @@ public sealed class SilentMemberTests
     {
         using var server = new FakeServer(greets: true);
         using var frozen = new FakeServer(greets: false);
-        Assert.Equal(new(Mysql: true, Web: false), await LookAsync(server.Port, frozen.Port));
-        frozen.Dispose();
-        Assert.Equal(new(Mysql: true, Web: false), await LookAsync(server.Port, frozen.Port));
+        Assert.Equal(new(Mysql: false, Web: false), await LookAsync(frozen.Port, frozen.Port, TimeProvider.System));
+        // This clock stands still, so the greeting is in time also on a busy machine.
+        Assert.Equal(new(Mysql: true, Web: false), await LookAsync(server.Port, FreePorts.Next(), new FakeTimeProvider()));
     }
 
-    private static Task<SilentMember> LookAsync(int mysql, int web) =>
+    private static Task<SilentMember> LookAsync(int mysql, int web, TimeProvider time) =>
         SilentMember.LookAsync(
             SimulatedNode.FactsOf("n2") with
             {
@@ -27,6 +28,6 @@ public sealed class SilentMemberTests
                 WebUrl = $"http://127.0.0.1:{web}",
             },
             new SslClientAuthenticationOptions(),
-            TimeProvider.System
+            time
         );
 }

@@ -9,6 +9,9 @@ public sealed class DelegationTests
     private const string Right = "board NS ns-n1.board\nns-n1.board A 127.0.0.11\n";
     private const string AddAddress = "Add the record ns-n1.board.example.test. 3600 IN A 127.0.0.11";
 
+    /// <summary>For queries that get an answer. Other tests can stall this process for longer than the usual timeout.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
     private static readonly DnsPlan Plan = new(new(TestNameServer.Board) { Resolver = "127.0.0.1" }, GdnsdTests.Members[..1], [], 80);
 
     [Theory]
@@ -62,18 +65,18 @@ public sealed class DelegationTests
                 "127.0.0.11 does not answer for board.example.test on UDP port 53",
                 "127.0.0.11 does not answer for board.example.test on TCP port 53",
             ],
-            await OfFirstAsync(Plan)
+            await OfFirstAsync(new(Plan, port))
         );
         await using var member = new TestNameServer("127.0.0.11", port);
         await member.StartAsync(Plan);
-        Assert.Empty(await OfFirstAsync(Plan));
+        Assert.Empty(await OfFirstAsync(new(Plan, port) { Timeout = Patience }));
         Assert.Equal(
             ["The name server at 127.0.0.11 has other members than the ring"],
-            await OfFirstAsync(Plan with { Members = GdnsdTests.Members })
+            await OfFirstAsync(new(Plan with { Members = GdnsdTests.Members }, port) { Timeout = Patience })
         );
 
-        async Task<IEnumerable<string>> OfFirstAsync(DnsPlan plan) =>
-            (await new Delegation(plan, port).FindingsOfAsync(Plan.Members, TestContext.Current.CancellationToken)).Where(finding =>
+        static async Task<IEnumerable<string>> OfFirstAsync(Delegation delegation) =>
+            (await delegation.FindingsOfAsync(Plan.Members, TestContext.Current.CancellationToken)).Where(finding =>
                 finding.Contains("port 53", StringComparison.Ordinal) || finding.Contains("name server", StringComparison.Ordinal)
             );
     }
@@ -83,7 +86,7 @@ public sealed class DelegationTests
         var port = FreePorts.Next();
         await using var parent = new TestNameServer("127.0.0.1", port);
         await parent.StartParentAsync(records);
-        var delegation = new Delegation(plan ?? Plan, port);
+        var delegation = new Delegation(plan ?? Plan, port) { Timeout = Patience };
         return await delegation.FindingsAsync(alias, TestContext.Current.CancellationToken);
     }
 }

@@ -17,10 +17,10 @@ public sealed class Delegation(DnsPlan plan, int port = DnsSettings.UsualPort)
 
     private const string ResolverFile = "/etc/resolv.conf";
 
-    /// <summary>For each of the two attempts of a query.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-
     private static readonly QueryType[] AddressTypes = [QueryType.A, QueryType.AAAA];
+
+    /// <summary>For each of the two attempts of a query.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(2);
 
     private string Name => $"{plan.Settings.Name}.";
 
