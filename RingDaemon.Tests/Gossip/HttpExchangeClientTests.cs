@@ -14,7 +14,7 @@ public sealed class HttpExchangeClientTests : IDisposable
     private readonly FakeTimeProvider _time = new();
     private readonly HttpExchangeClient _client;
 
-    public HttpExchangeClientTests() => _client = new(_time, new());
+    public HttpExchangeClientTests() => _client = new(_time, new(), connectTimeout: TimeSpan.FromMinutes(1));
 
     [Theory]
     [InlineData("200 OK", true)]

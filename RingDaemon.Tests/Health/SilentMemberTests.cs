@@ -16,7 +16,8 @@ public sealed class SilentMemberTests
         using var frozen = new FakeServer(greets: false);
         Assert.Equal(new(Mysql: false, Web: false), await LookAsync(frozen.Port, frozen.Port, TimeProvider.System));
         // This clock stands still, so the greeting is in time also on a busy machine.
-        Assert.Equal(new(Mysql: true, Web: false), await LookAsync(server.Port, FreePorts.Next(), new FakeTimeProvider()));
+        var look = LookAsync(server.Port, FreePorts.Next(), new FakeTimeProvider());
+        Assert.Equal(new(Mysql: true, Web: false), await look.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
     }
 
     private static Task<SilentMember> LookAsync(int mysql, int web, TimeProvider time) =>

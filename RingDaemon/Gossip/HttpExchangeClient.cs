@@ -11,7 +11,10 @@ namespace Connect.RingDaemon.Gossip;
 /// <summary><see cref="IExchangeClient"/> over HTTP. Each exchange has a deadline of one second.</summary>
 /// <param name="time">The clock.</param>
 /// <param name="trust">Verifies certificates of https addresses.</param>
-public sealed class HttpExchangeClient(TimeProvider time, SslClientAuthenticationOptions trust) : IExchangeClient, IDisposable
+/// <param name="connectTimeout">Ends an attempt to connect, by the system's clock. By default it is the deadline of an exchange.</param>
+public sealed class HttpExchangeClient(TimeProvider time, SslClientAuthenticationOptions trust, TimeSpan? connectTimeout = null)
+    : IExchangeClient,
+        IDisposable
 {
     /// <summary>The path of the exchange, relative to a daemon's address.</summary>
     public const string Path = "/v1/exchange";
@@ -26,7 +29,7 @@ public sealed class HttpExchangeClient(TimeProvider time, SslClientAuthenticatio
             UseCookies = false,
             SslOptions = trust,
             ConnectCallback = HostAddresses.Shared.OpenAsync,
-            ConnectTimeout = Deadline,
+            ConnectTimeout = connectTimeout ?? Deadline,
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
         }.WrapSocketErrors()
     )
